@@ -30,12 +30,9 @@ export async function* chunksOf(body: Body, signal: AbortSignal | undefined): As
 
 /** `end` is exclusive, and Infinity for the rest of the object. */
 export function boundsOf({ offset, length = Infinity }: ByteRange = { offset: 0 }): { start: number; end: number } {
-  if (
-    !Number.isSafeInteger(offset) ||
-    offset < 0 ||
-    !(Number.isSafeInteger(length) || length === Infinity) ||
-    length < 1
-  ) {
+  const isValidOffset = Number.isSafeInteger(offset) && offset >= 0;
+  const isValidLength = length === Infinity || (Number.isSafeInteger(length) && length >= 1);
+  if (!isValidOffset || !isValidLength) {
     throw new ObjectStoreError(
       "settings",
       `a range needs an offset from 0 and a length from 1, not ${offset} and ${length}`,

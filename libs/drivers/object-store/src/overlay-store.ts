@@ -57,6 +57,8 @@ export function overlayStore({ base, overlay }: { base: ReadableStore; overlay: 
       }
     },
     async swap(key, bytes, options) {
+      // The caller has read the base's version. The swap succeeds only if the overlay has neither hidden nor replaced that
+      // object.
       if (options.expected?.startsWith(OF_BASE)) {
         return (await isHidden(key, options)) ? undefined : overlay.swap(key, bytes, { ...options, expected: null });
       }

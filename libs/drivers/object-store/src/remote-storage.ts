@@ -9,6 +9,7 @@ import type { RequestListener } from "./requests";
 import type { Addressing, S3Options } from "./s3/s3-options";
 import { type ThreadedStore, threadedStore } from "./thread/threaded-store";
 
+/** With an overlay, the bucket is only read, and all changes go to this second store, as in the rehearsal of a restore. */
 const OVERLAY_KEY = "moldau.remote.storage.overlay.url";
 
 export interface RemoteStorageOptions {
@@ -64,7 +65,8 @@ export async function openRemoteStorage(
   if (program === undefined) return openObjectStore(url, { onRequest, ...options });
   const threaded = threadedStore({ program, location: url, options }, onRequest);
   if (isS3) return threaded.open().then(() => threaded);
-  // Node's thread pool does a directory's I/O, so only inspections need the thread, and the first of them starts it.
+  // Node's thread pool already does a directory's I/O. Only `putInspected`, which examines the uploaded bytes, uses the
+  // store's thread, and its first call starts it.
   return { ...threaded, ...(await openObjectStore(url, { onRequest, ...options })), close: () => threaded.close() };
 }
 

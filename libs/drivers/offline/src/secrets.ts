@@ -38,8 +38,8 @@ export function bytesWithoutSecrets(bytes: Uint8Array): Uint8Array {
  * Kafka uses for its logs.
  */
 export const secretsAsJson: FieldJson = (field, value, owner) => {
-  const isSecret =
-    scramSecrets.has(field.name) || (field.name === "value" && value !== null && isSecretConfig(owner as ConfigFields));
+  const isConfigValue = field.name === "value" && value !== null;
+  const isSecret = scramSecrets.has(field.name) || (isConfigValue && isSecretConfig(owner as ConfigFields));
   return isSecret ? JSON.stringify(REDACTED) : undefined;
 };
 

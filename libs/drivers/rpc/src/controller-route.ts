@@ -48,7 +48,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
   const votersNow = typeof given === "function" ? given : () => given;
   let active: NodeId = NO_NODE;
 
-  function after(voter: NodeId, voters: readonly NodeId[]): NodeId {
+  function nextVoter(voter: NodeId, voters: readonly NodeId[]): NodeId {
     return voters[(voters.indexOf(voter) + 1) % voters.length]!;
   }
 
@@ -62,6 +62,8 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     let reasons: string[] = [];
     for (;;) {
       const leftMs = Math.max(1, timeoutMs - (options.monotonicMs() - start));
+      // An attempt ends with a NOT_CONTROLLER reply (`refusal`), which may name the leader (`hint`), or with a transport
+      // `failure`.
       let refusal: unknown;
       let failure: PeerUnavailable | undefined;
       let hint = NO_NODE;
@@ -85,7 +87,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
       failedInARow++;
       const voters = votersNow();
       const hinted = hint !== target && voters.includes(hint);
-      target = hinted ? hint : after(target, voters);
+      target = hinted ? hint : nextVoter(target, voters);
       // The first hint is followed at once. Without one, all voters are tried before each pause.
       const pause = hinted ? failedInARow > voters.length : failedInARow % voters.length === 0;
       const spentMs = options.monotonicMs() - start;
@@ -122,14 +124,14 @@ export function followController(options: ControllerRouteOptions): Service<typeo
           begun = true;
           yield update;
         }
-        lastWatched = after(target, voters);
+        lastWatched = nextVoter(target, voters);
         return;
       } catch (error) {
         // The updates that were yielded are applied: only the watcher knows where to continue.
-        lastWatched = after(target, voters);
+        lastWatched = nextVoter(target, voters);
         if (begun || !(error instanceof PeerUnavailable)) throw error;
         failure = error;
-        target = after(target, voters);
+        target = nextVoter(target, voters);
       }
     }
     throw failure;

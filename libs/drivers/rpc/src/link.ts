@@ -79,6 +79,7 @@ const CONNECT_MS = 3000;
 /** grpc-js's server rounds long deadlines up to whole seconds. If the result exceeds 2^31 - 1 ms, it ends the call at once. */
 const GRPC_DEADLINE_MS_MAX = TIMER_MS_MAX - 1000;
 
+// These two calls adjust grpc-js for the whole process.
 poolReceived();
 replaceConnect();
 
@@ -90,7 +91,11 @@ const answeringRoles: ReadonlyMap<string, RoleName> = new Map([
   [CoordinatorDefinition.fullName, "coordinator"],
 ]);
 
-/** The connection to one address: a gRPC channel, with a pipe for each service that is called. */
+/**
+ * The connections to one other process. Its gRPC channel has a pipe for each service that is called: one long-lived stream
+ * that carries all calls to that service. A pipe may have a bulk lane, a second connection for large record batches.
+ * Replication streams, on which a leader pushes batches, have their own connections too.
+ */
 export class Link {
   private readonly client: Client;
   private readonly dialer: Dialer;

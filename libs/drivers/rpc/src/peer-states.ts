@@ -8,13 +8,13 @@ import type { PeerEvent, PeerState } from "./service";
 export class PeerStates {
   private readonly connections = new Map<NodeId, Map<object, "connected" | "silent">>();
   /** The last state of each node that the listeners were notified of. */
-  private readonly told = new Map<NodeId, "connected" | "silent">();
+  private readonly notified = new Map<NodeId, "connected" | "silent">();
   private readonly listeners = new Set<(event: PeerEvent) => void>();
 
   /** Calls `listener` for each known node, and at each change. */
   listen(listener: (event: PeerEvent) => void): () => void {
     this.listeners.add(listener);
-    for (const [nodeId, state] of this.told) listener({ nodeId, state });
+    for (const [nodeId, state] of this.notified) listener({ nodeId, state });
     return () => void this.listeners.delete(listener);
   }
 
@@ -34,15 +34,15 @@ export class PeerStates {
       if (connections === undefined) this.connections.set(nodeId, (connections = new Map()));
       connections.set(connection, state);
     }
-    const joined = this.join(nodeId);
+    const combined = this.combinedState(nodeId);
     // Nodes that are gone are forgotten: callers choose their ids, and must not fill this process's memory.
-    if (joined === "gone") this.told.delete(nodeId);
-    else if (this.told.get(nodeId) === joined) return;
-    else this.told.set(nodeId, joined);
-    for (const listener of this.listeners) listener({ nodeId, state: joined });
+    if (combined === "gone") this.notified.delete(nodeId);
+    else if (this.notified.get(nodeId) === combined) return;
+    else this.notified.set(nodeId, combined);
+    for (const listener of this.listeners) listener({ nodeId, state: combined });
   }
 
-  private join(nodeId: NodeId): PeerState {
+  private combinedState(nodeId: NodeId): PeerState {
     const states = this.connections.get(nodeId);
     if (states === undefined) return "gone";
     for (const state of states.values()) if (state === "connected") return "connected";

@@ -53,7 +53,9 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   const byId = (controllers: readonly ControllerAddress[]) =>
     new Map<NodeId, RpcAddress>(controllers.map((each) => [each.id, each]));
   const configured = byId(options.controllers);
+  // These are the controllers from the metadata. They take precedence over the configured ones.
   let learned = new Map<NodeId, RpcAddress>();
+  // A link holds the connections to one node. A stub is the service object that callers get for a node in another process.
   const links = new Map<NodeId, Link>();
   const stubs = new Map<ServiceDefinition, Map<NodeId, object>>();
   const states = new PeerStates();
@@ -105,7 +107,8 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     if (byNode === undefined) stubs.set(definition, (byNode = new Map()));
     let stub = byNode.get(nodeId) as Service<D> | undefined;
     if (stub === undefined) {
-      const now = (): Service<D> => {
+      // The target is looked up for each call, because the node may have moved, or may have started in this process.
+      const target = (): Service<D> => {
         const here = options.localNode(nodeId);
         if (here === undefined) return link(nodeId, definition).service(definition);
         const implementation = here.implementation(definition);
@@ -115,12 +118,12 @@ export function createPeers(options: PeersOptions): OwnedPeers {
       stub = serviceOf(definition, (method) =>
         method.serverStream
           ? async function* (request, call) {
-              yield* implementationOf(now())[method.key]!(request, call) as AsyncIterable<unknown>;
+              yield* implementationOf(target())[method.key]!(request, call) as AsyncIterable<unknown>;
             }
           : (request, call) => {
               // An async function would add a promise and two microtasks to every call.
               try {
-                return Promise.resolve(implementationOf(now())[method.key]!(request, call));
+                return Promise.resolve(implementationOf(target())[method.key]!(request, call));
               } catch (error) {
                 return Promise.reject(error as Error);
               }
@@ -159,9 +162,9 @@ export function createPeers(options: PeersOptions): OwnedPeers {
       }
     },
     learnControllers(controllers) {
-      const former = learned;
+      const previous = learned;
       learned = byId(controllers);
-      resolveNames(new Set([...former.keys(), ...learned.keys()]));
+      resolveNames(new Set([...previous.keys(), ...learned.keys()]));
     },
     resolveNames,
     async probe(nodeId, address, timeoutMs) {

@@ -1,4 +1,6 @@
 // Serves the calls of one service: on pipes, as plain unary gRPC calls, and as server streams. `server.ts` accepts their connections.
+// A pipe is one long-lived gRPC stream that carries all unary calls of another node as frames. Its bulk lane is an optional
+// second connection for the bytes of records. The caller opens it with a ticket that it gets in the stream's metadata.
 import { Metadata, status } from "@grpc/grpc-js";
 import type {
   sendUnaryData,
@@ -43,6 +45,7 @@ export function addService(
     pipes: Set<OpenPipe>;
     callers: PeerStates;
     windowBytes: number;
+    /** The gRPC metadata that each caller gets when it opens a pipe. */
     greeting: Metadata;
     /** Checks the calls of a peer; undefined if it has shown no certificate. */
     guardOf(peer: string, definition: ServiceDefinition): CallGuard | undefined;
@@ -56,9 +59,9 @@ export function addService(
       requestStream: true,
       responseStream: true,
       requestSerialize: asSerialized,
-      requestDeserialize: same,
+      requestDeserialize: identity,
       responseSerialize: asSerialized,
-      responseDeserialize: same,
+      responseDeserialize: identity,
     },
   };
   const handlers: UntypedServiceImplementation = {
@@ -227,4 +230,4 @@ function nodeIdOf(metadata: Metadata): number {
   return Number.isInteger(id) ? id : -1;
 }
 
-const same = (bytes: Buffer): Buffer => bytes;
+const identity = (bytes: Buffer): Buffer => bytes;

@@ -1,3 +1,7 @@
+// The internal port of a node. Its connections are told apart by their first bytes:
+// gRPC carries the calls of other nodes. Most use a pipe: one long-lived stream with all unary calls to a service. A bulk lane
+// is a separate connection on which the record data of a pipe travels. A replication stream is a follower's connection to this
+// broker. Anything else is taken for a Kafka client, and is passed to `others`.
 import { Metadata, Server, ServerCredentials } from "@grpc/grpc-js";
 import { formatAddress, type NodeId } from "@moldau/base";
 import { BrokerDefinition, ControllerDefinition, QuorumDefinition } from "@moldau/contracts";
@@ -79,6 +83,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   const pipes = new Set<OpenPipe>();
   const { services, others, tls, onRefused = () => undefined } = options;
+  // A guard decides which calls a peer's certificate allows. A peer without a certificate has no guard.
   const guardOf = (peer: string, definition: ServiceDefinition, caller = tls && connections.callerAt(peer)) => {
     if (caller === undefined) return undefined;
     const { identity, certificate } = caller;
@@ -102,6 +107,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     connections.accepted(socket);
     injector.injectConnection(socket);
   };
+  // This wraps a handler of connections without TLS, so that they are refused unless plaintext is allowed.
   const inPlaintext =
     (take: (socket: Socket) => void) =>
     (socket: Socket): void => {

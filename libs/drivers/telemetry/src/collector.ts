@@ -18,7 +18,7 @@ export class Delivery {
   private readonly outcomes: Record<"sent" | "failed" | "dropped", { value: number }>;
   private readonly collector: string;
   /** The messages that were logged since the last item arrived. */
-  private readonly told = new Set<string>();
+  private readonly loggedProblems = new Set<string>();
   private lost = 0;
 
   constructor(private readonly options: DeliveryOptions) {
@@ -44,9 +44,9 @@ export class Delivery {
       rateLimited(log).warn({ collector: this.collector, reason: message }, `the collector warns about ${what}`);
     }
     this.outcomes.sent.value += items;
-    if (this.told.size === 0) return;
+    if (this.loggedProblems.size === 0) return;
     rateLimited(log).info({ collector: this.collector, lost: this.lost }, `${what} arrive at the collector again`);
-    this.told.clear();
+    this.loggedProblems.clear();
     this.lost = 0;
   }
 
@@ -63,8 +63,8 @@ export class Delivery {
 
   private lose(items: number, how: string, reason?: string): void {
     this.lost += items;
-    if (this.told.has(how)) return;
-    this.told.add(how);
+    if (this.loggedProblems.has(how)) return;
+    this.loggedProblems.add(how);
     const { what, log } = this.options;
     rateLimited(log).warn({ collector: this.collector, reason, lost: this.lost }, `${what} ${how}`);
   }

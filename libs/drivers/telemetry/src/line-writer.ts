@@ -31,8 +31,11 @@ export class LineWriter {
   fd: number | undefined;
   private waiting: Buffer[] = [];
   private waitingBytes = 0;
-  /** The output ends in the middle of a line. The rest of the line is the first that waits, or was dropped. */
-  private cut: "waiting" | "dropped" | undefined;
+  /**
+   * Is set while the output ends in the middle of a line. With "waiting", the rest of that line is the first element of
+   * `waiting`, and must not be dropped. With "dropped", the rest is lost, and a line break must precede the next line.
+   */
+  private partialLine: "waiting" | "dropped" | undefined;
   private retry: NodeJS.Timeout | undefined;
 
   /** `unblock` is called before each write, for a descriptor whose O_NONBLOCK other processes may remove. */
@@ -48,7 +51,7 @@ export class LineWriter {
     this.waitingBytes += bytes.length;
     if (this.retry === undefined) return this.drain();
     while (this.waitingBytes > WAITING_BYTES_MAX && this.waiting.length > 1) {
-      const [dropped] = this.waiting.splice(this.cut === "waiting" ? 1 : 0, 1);
+      const [dropped] = this.waiting.splice(this.partialLine === "waiting" ? 1 : 0, 1);
       this.waitingBytes -= dropped!.length;
       this.listener.lost(1, "their reader is stalled");
     }
@@ -57,6 +60,7 @@ export class LineWriter {
 
   /** Writes synchronously until `untilMs` (`performance.now()`), blocking the process. Only for its end. */
   flush(untilMs: number): void {
+    // Waiting on a value that nobody changes is a way to sleep synchronously.
     const nap = new Int32Array(new SharedArrayBuffer(4));
     while (this.waiting.length > 0) {
       this.drain();
@@ -72,9 +76,9 @@ export class LineWriter {
     if (this.fd === undefined) return this.drop("there is no file");
     this.unblock();
     try {
-      if (this.cut === "dropped") {
+      if (this.partialLine === "dropped") {
         if (writeSync(this.fd, "\n") !== 1) return this.tryLater();
-        this.cut = undefined;
+        this.partialLine = undefined;
       }
       while (this.waiting.length > 0) {
         const first = this.waiting[0]!;
@@ -82,11 +86,11 @@ export class LineWriter {
         this.waitingBytes -= written;
         if (written === first.length) {
           this.waiting.shift();
-          this.cut = undefined;
+          this.partialLine = undefined;
         } else {
           this.waiting[0] = first.subarray(written);
           if (written === 0) return this.tryLater();
-          this.cut = "waiting";
+          this.partialLine = "waiting";
         }
       }
     } catch (error) {
@@ -112,7 +116,7 @@ export class LineWriter {
 
   private drop(reason: string): false {
     const lines = this.waiting.length;
-    if (this.cut !== undefined) this.cut = "dropped";
+    if (this.partialLine !== undefined) this.partialLine = "dropped";
     this.waiting = [];
     this.waitingBytes = 0;
     this.listener.lost(lines, reason);

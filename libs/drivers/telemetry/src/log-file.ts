@@ -35,6 +35,7 @@ export class LogFile {
   /** Devices and pipes have no size, and are not renamed. */
   private isRegular = false;
   private pathCheckedMs = -Infinity;
+  /** Why the file could not be opened. */
   private problem = "";
 
   constructor(
@@ -72,7 +73,7 @@ export class LogFile {
     const flags = O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_NOCTTY;
     try {
       // Creates only the file's own directory: a missing one above it may be a volume that is not mounted.
-      if (found(dirname(this.options.path)) === undefined) mkdirSync(dirname(this.options.path));
+      if (statOrUndefined(dirname(this.options.path)) === undefined) mkdirSync(dirname(this.options.path));
       this.writer.fd = openSync(this.options.path, flags, 0o666);
       this.measure(fstatSync(this.writer.fd));
     } catch (error) {
@@ -82,7 +83,7 @@ export class LogFile {
 
   private checkPath(): void {
     this.pathCheckedMs = performance.now();
-    const named = found(this.options.path);
+    const named = statOrUndefined(this.options.path);
     const open = this.writer.fd === undefined ? undefined : fstatSync(this.writer.fd);
     if (named !== undefined && open !== undefined && named.ino === open.ino && named.dev === open.dev) {
       this.measure(open);
@@ -104,10 +105,11 @@ export class LogFile {
     try {
       for (let number = maxFiles - 1; number >= 1; number--) {
         const from = number === 1 ? path : `${path}.${number - 1}`;
-        if (found(from) !== undefined) renameSync(from, `${path}.${number}`);
+        if (statOrUndefined(from) !== undefined) renameSync(from, `${path}.${number}`);
       }
       if (maxFiles > 1) return this.reopen();
     } catch {
+      // Renaming has failed. The single file may grow to the size that all files together would have had.
       this.rotateAt += maxBytes;
       if (this.rotateAt <= maxBytes * maxFiles) return;
     }
@@ -123,7 +125,7 @@ export class LogFile {
   }
 }
 
-function found(path: string): Stats | undefined {
+function statOrUndefined(path: string): Stats | undefined {
   try {
     return statSync(path);
   } catch {

@@ -1,7 +1,7 @@
 import type { Logger } from "pino";
 
 /** The levels in the notation of Kafka's tools (log4j), and in pino's. */
-const levelNames: readonly (readonly [shown: string, own: string])[] = [
+const levelNames: readonly (readonly [log4j: string, pino: string])[] = [
   ["TRACE", "trace"],
   ["DEBUG", "debug"],
   ["INFO", "info"],
@@ -15,14 +15,14 @@ const levelNames: readonly (readonly [shown: string, own: string])[] = [
 export const ROOT_LOGGER = "root";
 
 /** The levels that can be set, in log4j's notation. */
-export const logLevels: readonly string[] = levelNames.slice(0, -1).map(([shown]) => shown);
+export const logLevels: readonly string[] = levelNames.slice(0, -1).map(([log4j]) => log4j);
 
 interface NamedLogger {
   log: Logger;
   /** Whether the level was set for this logger, not inherited. */
-  own: boolean;
+  hasOwnLevel: boolean;
   /** The logger's children, which copied its level when they were created. */
-  below: WeakRef<Logger>[];
+  children: WeakRef<Logger>[];
 }
 
 /** A node's loggers by name, whose levels can be changed at run time. Levels are in log4j's notation. */
@@ -37,10 +37,10 @@ export class Loggers {
   /** Creates the logger of that name. It inherits the root's level until it gets its own. */
   create(name: string, bindings: Readonly<Record<string, unknown>>): Logger {
     const log = this.#root.child(bindings);
-    const named: NamedLogger = { log, own: false, below: [] };
+    const named: NamedLogger = { log, hasOwnLevel: false, children: [] };
     log.onChild = (child) => {
-      named.below = named.below.filter((known) => known.deref() !== undefined);
-      named.below.push(new WeakRef(child as unknown as Logger));
+      named.children = named.children.filter((known) => known.deref() !== undefined);
+      named.children.push(new WeakRef(child as unknown as Logger));
     };
     this.#named.set(name, named);
     return log;
@@ -48,8 +48,8 @@ export class Loggers {
 
   /** Names and levels, the root first. */
   levels(): [name: string, level: string][] {
-    const named = [...this.#named].map(([name, { log }]): [string, string] => [name, shown(log.level)]);
-    return [[ROOT_LOGGER, shown(this.#root.level)], ...named];
+    const named = [...this.#named].map(([name, { log }]): [string, string] => [name, toLog4j(log.level)]);
+    return [[ROOT_LOGGER, toLog4j(this.#root.level)], ...named];
   }
 
   has(name: string): boolean {
@@ -60,29 +60,29 @@ export class Loggers {
   set(name: string, level: string | undefined): void {
     if (name === ROOT_LOGGER) {
       if (level === undefined) return;
-      this.#root.level = own(level);
-      for (const named of this.#named.values()) if (!named.own) apply(named, this.#root.level);
+      this.#root.level = toPino(level);
+      for (const named of this.#named.values()) if (!named.hasOwnLevel) apply(named, this.#root.level);
       return;
     }
     const named = this.#named.get(name);
     if (named === undefined) return;
-    named.own = level !== undefined;
-    apply(named, level === undefined ? this.#root.level : own(level));
+    named.hasOwnLevel = level !== undefined;
+    apply(named, level === undefined ? this.#root.level : toPino(level));
   }
 }
 
-function apply({ log, below }: NamedLogger, level: string): void {
+function apply({ log, children }: NamedLogger, level: string): void {
   log.level = level;
-  for (const reference of below) {
+  for (const reference of children) {
     const child = reference.deref();
     if (child !== undefined) child.level = level;
   }
 }
 
-function shown(level: string): string {
-  return levelNames.find(([, own]) => own === level)?.[0] ?? level.toUpperCase();
+function toLog4j(level: string): string {
+  return levelNames.find(([, pino]) => pino === level)?.[0] ?? level.toUpperCase();
 }
 
-function own(level: string): string {
-  return levelNames.find(([shown]) => shown === level.toUpperCase())?.[1] ?? level.toLowerCase();
+function toPino(level: string): string {
+  return levelNames.find(([log4j]) => log4j === level.toUpperCase())?.[1] ?? level.toLowerCase();
 }

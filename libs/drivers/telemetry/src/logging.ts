@@ -87,16 +87,16 @@ function withTerminal(
   terminalLevel: string | undefined,
   lossesOf: (output: string) => LossListener,
 ): DestinationStream {
-  let beside: DestinationStream | undefined;
-  const shown = terminalLevel === undefined ? Infinity : pino.levels.values[terminalLevel]!;
+  let standardError: DestinationStream | undefined;
+  const terminalThreshold = terminalLevel === undefined ? Infinity : pino.levels.values[terminalLevel]!;
   const destination = {
     // Makes pino set lastLevel before each line.
     [pino.symbols.needsMetadataGsym]: true,
     lastLevel: 0,
     write(line: string): void {
       const written = file.write(line);
-      if (this.lastLevel >= shown || (!written && this.lastLevel >= pino.levels.values["error"]!)) {
-        (beside ??= terminal(lossesOf("standard error"))).write(line);
+      if (this.lastLevel >= terminalThreshold || (!written && this.lastLevel >= pino.levels.values["error"]!)) {
+        (standardError ??= terminal(lossesOf("standard error"))).write(line);
       }
     },
   };
@@ -116,9 +116,13 @@ function terminal(listener: LossListener): DestinationStream {
   return { write: (line) => void writer.write(pretty(withoutControls(line))) };
 }
 
-/** pino-pretty prints a message's control characters as they are, and a message may contain a name that a client has chosen. */
+/**
+ * Makes the control characters in a JSON line print as visible escapes, except line breaks and tabs. pino-pretty would print
+ * them as they are, and a message may contain a name that a client has chosen.
+ */
 function withoutControls(json: string): string {
   return json.replace(/\\(?:u00[01][\da-f]|.)|[\x7f-\x9f]/g, (found) => {
+    // JSON leaves DEL and the C1 controls unescaped. The other controls are escapes already, whose backslash is doubled.
     if (found.length === 1) return `\\\\u00${found.charCodeAt(0).toString(16)}`;
     return /^\\[ubfr]/.test(found) && found !== "\\u" ? `\\${found}` : found;
   });
@@ -127,7 +131,7 @@ function withoutControls(json: string): string {
 /** Counts the lines that an output loses, and logs when that begins and ends. */
 function reportLosses(output: string, log: () => Logger, cell: Cell = { value: 0 }): LossListener {
   let reason: string | undefined;
-  // After the current line, which may be the logger's first.
+  // The report is logged after the current line, which may be the logger's first.
   const later = (tell: () => void) => void setImmediate(tell).unref();
   return {
     lost(lines, why) {

@@ -10,6 +10,8 @@ const SERVICES = {
 /** The gRPC statuses ABORTED and UNAVAILABLE. A collector responds with the latter while it is overloaded. */
 const RETRIABLE: readonly unknown[] = [10, 14];
 const FIRST_PAUSE_MS = 500;
+/** The SDK's ExportResultCode. */
+const SUCCESS = 0;
 
 /**
  * The OTLP/gRPC exporter of OpenTelemetry's SDK, which is loaded only when this is called. It reads headers, timeout, compression and
@@ -45,7 +47,7 @@ export function openGrpcTransport<Request>(options: OtlpTransportOptions<Request
   const attempt = (request: Request) =>
     new Promise<{ response: unknown; error: (Error & { code?: unknown }) | undefined }>((resolve) =>
       delegate.export(request, ({ code, error = new Error("unknown") }) => {
-        resolve({ response: decoded, error: code === 0 ? undefined : error });
+        resolve({ response: decoded, error: code === SUCCESS ? undefined : error });
         decoded = undefined;
       }),
     );

@@ -36,6 +36,9 @@ export interface OtlpTransport<Request> {
 
 /** A mistaken Retry-After must not end the export for good. */
 const RETRY_AFTER_MS_MAX = 5 * 60_000;
+/** The SDK's ExportResultCode. */
+const SUCCESS = 0;
+/** Node's diagnostics channel for HTTP responses. It reveals the status and Retry-After, which the SDK does not pass on. */
 const RESPONSES = "http.client.response.finish";
 
 /**
@@ -54,6 +57,7 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
   let allowedAtMs = 0;
   const onResponse = (message: unknown): void => {
     const { request, response } = message as { request: ClientRequest & { agent?: Agent }; response: IncomingMessage };
+    // The channel reports every response in the process. The agent identifies those of this transport.
     if (agent === undefined || request.agent !== agent) return;
     lastStatus = response.statusCode;
     if (lastStatus !== 429 && lastStatus !== 503) return;
@@ -66,6 +70,7 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
     decoded = options.deserialize(response);
     return {};
   };
+  // The last three arguments serve the SDK's metrics about itself, which are not collected.
   const delegate = otlp.createOtlpHttpExportDelegate<Request, object>(
     { ...settings, agentFactory: async (protocol) => (agent = await settings.agentFactory(protocol)) },
     { serializeRequest: options.serialize, deserializeResponse },
@@ -82,7 +87,7 @@ export function openOtlpTransport<Request>(options: OtlpTransportOptions<Request
     send: (request) =>
       new Promise((resolve, reject) =>
         delegate.export(request, ({ code, error }) => {
-          if (code === 0) resolve(partialSuccessOf(decoded));
+          if (code === SUCCESS) resolve(partialSuccessOf(decoded));
           else reject(withStatus(error, lastStatus));
           decoded = undefined;
         }),

@@ -18,7 +18,8 @@ const WINDOW_MS = 60_000;
 const KINDS_MAX = 200;
 const OTHERS = "too many distinct events to log this one by name";
 
-const known = new WeakMap<Logger, Map<number, RateLimitedLog>>();
+/** The rate-limited loggers that exist, by underlying logger and by lines a minute. */
+const instances = new WeakMap<Logger, Map<number, RateLimitedLog>>();
 
 /**
  * A logger for events that clients can cause by the thousand: refused connections, failed requests. The first line of a kind is
@@ -28,8 +29,8 @@ const known = new WeakMap<Logger, Map<number, RateLimitedLog>>();
  * such as created topics.
  */
 export function rateLimited(log: Logger, linesAMinute = 1): RateLimitedLog {
-  let byNumber = known.get(log);
-  if (byNumber === undefined) known.set(log, (byNumber = new Map()));
+  let byNumber = instances.get(log);
+  if (byNumber === undefined) instances.set(log, (byNumber = new Map()));
   let limited = byNumber.get(linesAMinute);
   if (limited === undefined) byNumber.set(linesAMinute, (limited = create(log, linesAMinute)));
   return limited;
@@ -38,14 +39,15 @@ export function rateLimited(log: Logger, linesAMinute = 1): RateLimitedLog {
 function create(log: Logger, linesAMinute: number): RateLimitedLog {
   const kinds = new Map<string, Kind>();
 
-  const at = (level: keyof RateLimitedLog) => {
-    const open = (key: string, message: string): void => {
+  const methodFor = (level: keyof RateLimitedLog) => {
+    // A window lasts a minute. If lines were omitted in it, the newest is written at its end, as the first of the next window.
+    const startWindow = (key: string, message: string): void => {
       const kind: Kind = { written: 1, leftOut: 0, latest: {} };
       kinds.set(key, kind);
       setTimeout(() => {
         kinds.delete(key);
         if (kind.leftOut === 0) return;
-        open(key, message);
+        startWindow(key, message);
         log[level]({ ...kind.latest, leftOut: kind.leftOut - 1 }, message);
       }, WINDOW_MS).unref();
     };
@@ -59,10 +61,16 @@ function create(log: Logger, linesAMinute: number): RateLimitedLog {
         kind.latest = fields;
         return;
       }
-      if (kind === undefined) open(key, message);
+      if (kind === undefined) startWindow(key, message);
       else kind.written++;
       log[level](fields, message);
     };
   };
-  return { debug: at("debug"), info: at("info"), warn: at("warn"), error: at("error"), fatal: at("fatal") };
+  return {
+    debug: methodFor("debug"),
+    info: methodFor("info"),
+    warn: methodFor("warn"),
+    error: methodFor("error"),
+    fatal: methodFor("fatal"),
+  };
 }

@@ -1,4 +1,6 @@
 // The spans of single records in queries and connectors. The header `traceparent` connects them (W3C Trace Context).
+// A record gets a span for one of two reasons. It is sampled if its header says so, or if it is drawn to start a trace. It is
+// watched if somebody runs `moldau trace` or the console, which get one record every 100 ms.
 import { RecordedSpan, type SpanSink } from "./recorded-span";
 import { serviceSink } from "./service-tracing";
 import type { Attributes, FinishedSpan, Span } from "./telemetry";
@@ -23,6 +25,7 @@ export interface TracedRecord {
 }
 
 const TRACEPARENT = "traceparent";
+/** The index of the last character of `00-<trace id>-<span id>-<flags>`, whose lowest bit means "sampled". */
 const FLAGS_AT = 54;
 const SPANS_PER_SECOND_MAX = 200;
 /** One request with thousands of records must not use up the limit. */
@@ -84,7 +87,10 @@ export class RecordTracer {
     return { span, headers: isSampled ? withTraceparent(headers, span) : headers };
   }
 
-  /** Returns the parent of the span; undefined if the context is malformed, or a limit is reached. */
+  /**
+   * Counts a sampled record against the limits per second. Returns its traceparent, or "" if it starts a new trace. Returns
+   * undefined if the record gets no span, because its context is malformed or a limit is reached.
+   */
   #admit(context: Uint8Array | undefined): string | undefined {
     const second = Math.floor(performance.now() / 1_000);
     if (second !== this.#second) {
@@ -138,6 +144,7 @@ function headerValue(headers: readonly Header[], name: string): Uint8Array | und
 /** Reads the lowest bit of the flags' last hexadecimal digit. */
 function claimsSampled(context: Uint8Array): boolean {
   const digit = context[FLAGS_AT] ?? 0;
+  // In ASCII, "0" is even but "a" (10) is odd. Letters have bit 6 set, so adding that bit corrects their parity.
   return ((digit + (digit >> 6)) & 1) === 1;
 }
 

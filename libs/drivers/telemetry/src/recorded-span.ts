@@ -4,6 +4,7 @@ import type { Attributes, AttributeValue, FinishedSpan, Span, SpanKind, SpanOpti
 
 /** A collector accepts 128 by default, and a request with thousands of partitions needs no more. */
 const LINKS_MAX = 64;
+/** A span with the option `isMinor` is discarded if it is shorter than this, has no error, and nothing refers to it. */
 const MINOR_MS = 0.05;
 const SPAN_ID_BYTES = 8;
 const TRACE_ID_BYTES = 16;
@@ -21,18 +22,19 @@ interface ParentIds {
   readonly spanId: string;
 }
 
+/** A span that is passed to its sink when it ends. Its parent is a traceparent, or the ids of a local span; "" starts a new trace. */
 export class RecordedSpan implements Span {
   #traceId: string;
   readonly #spanId = randomHex(SPAN_ID_BYTES);
   #parentSpanId: string;
   /** Whether other spans refer to this one, because it has parts, or its context was passed on. */
-  #isKnown = false;
+  #isReferenced = false;
   readonly #kind: SpanKind;
   readonly #startMs: number;
   readonly #attributes: Attributes;
   #links: string[] | undefined;
   readonly #isMinor: boolean;
-  #isOver = false;
+  #hasEnded = false;
 
   constructor(
     private readonly sink: SpanSink,
@@ -40,17 +42,17 @@ export class RecordedSpan implements Span {
     parent: string | ParentIds,
     options?: SpanOptions,
   ) {
-    const above = typeof parent === "string" ? parseTraceparent(parent) : parent;
-    this.#traceId = above?.traceId ?? randomHex(TRACE_ID_BYTES);
-    this.#parentSpanId = above?.spanId ?? "";
-    this.#kind = options?.kind ?? (above ? "internal" : "server");
+    const parentIds = typeof parent === "string" ? parseTraceparent(parent) : parent;
+    this.#traceId = parentIds?.traceId ?? randomHex(TRACE_ID_BYTES);
+    this.#parentSpanId = parentIds?.spanId ?? "";
+    this.#kind = options?.kind ?? (parentIds ? "internal" : "server");
     this.#startMs = options?.startMs ?? performance.now();
     this.#attributes = options?.attributes ?? {};
     this.#isMinor = options?.isMinor ?? false;
   }
 
   get traceparent(): string {
-    this.#isKnown = true;
+    this.#isReferenced = true;
     return formatTraceparent({ traceId: this.#traceId, spanId: this.#spanId, sampled: true });
   }
 
@@ -63,26 +65,27 @@ export class RecordedSpan implements Span {
     if (links.length < LINKS_MAX && !links.includes(traceparent)) links.push(traceparent);
   }
 
+  /** Makes `parent` the parent of this span. If the span has a parent already, or others refer to its ids, it only gets a link. */
   moveBelow(parent: string): void {
-    const above = parseTraceparent(parent);
-    if (above === undefined) return;
-    if (this.#isKnown || this.#parentSpanId !== "") {
-      if (above.spanId !== this.#parentSpanId) this.link(parent);
+    const parentIds = parseTraceparent(parent);
+    if (parentIds === undefined) return;
+    if (this.#isReferenced || this.#parentSpanId !== "") {
+      if (parentIds.spanId !== this.#parentSpanId) this.link(parent);
       return;
     }
-    this.#traceId = above.traceId;
-    this.#parentSpanId = above.spanId;
+    this.#traceId = parentIds.traceId;
+    this.#parentSpanId = parentIds.spanId;
   }
 
   child(name: string, options?: SpanOptions): Span {
-    this.#isKnown = true;
+    this.#isReferenced = true;
     return new RecordedSpan(this.sink, name, { traceId: this.#traceId, spanId: this.#spanId }, options);
   }
 
   end(error?: string, endMs = performance.now()): void {
-    if (this.#isOver) return;
-    this.#isOver = true;
-    if (this.#isMinor && !this.#isKnown && error === undefined && endMs - this.#startMs < MINOR_MS) return;
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    if (this.#isMinor && !this.#isReferenced && error === undefined && endMs - this.#startMs < MINOR_MS) return;
     this.sink.ended({
       traceId: this.#traceId,
       spanId: this.#spanId,

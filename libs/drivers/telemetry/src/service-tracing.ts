@@ -1,3 +1,6 @@
+// Decides which requests of an HTTP service get a span. There are three reasons: the caller's traceparent is sampled, the
+// request is drawn by the configured ratio, or somebody watches with `moldau trace` or the console. A `ParentBudget` is a rate
+// limit for traces. Its second argument counts the refusals, which are not reported here.
 import { ParentBudget } from "./parent-budget";
 import { RecordedSpan, type SpanSink } from "./recorded-span";
 import type { FinishedSpan, Span, SpanOptions, Tracing } from "./telemetry";

@@ -162,8 +162,8 @@ function batches(sdk: typeof Sdk, { url, log, metrics }: SpanExportOptions, vari
     abandon() {
       abandoned = true;
       transport.close();
-      const left = waiting + underWay;
-      if (left > 0) delivery.failed(left, new Error("the process exited before the collector responded"));
+      const unsent = waiting + underWay;
+      if (unsent > 0) delivery.failed(unsent, new Error("the process exited before the collector responded"));
     },
   };
 }

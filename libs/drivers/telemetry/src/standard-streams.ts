@@ -4,7 +4,7 @@ import { LineWriter, type LossListener } from "./line-writer";
 /** Standard output and standard error. */
 export type StandardStream = 1 | 2;
 
-const deaf: LossListener = { lost: () => undefined, written: () => undefined };
+const ignoreLosses: LossListener = { lost: () => undefined, written: () => undefined };
 const writers = new Map<StandardStream, LineWriter>();
 
 /**
@@ -14,7 +14,7 @@ const writers = new Map<StandardStream, LineWriter>();
  */
 export function writeStandard(stream: StandardStream, text: string): void {
   let writer = writers.get(stream);
-  if (writer === undefined) writers.set(stream, (writer = standardWriter(stream, deaf)));
+  if (writer === undefined) writers.set(stream, (writer = standardWriter(stream, ignoreLosses)));
   writer.write(text);
 }
 

@@ -1,3 +1,7 @@
+// The tracer of a process. A request is recorded if its caller's traceparent is sampled, if it is drawn by the configured
+// ratio, or while `moldau trace` watches the process. A request that was not sampled can still get a late span afterwards, if
+// it turns out slow or fails. The spans of services (HTTP services, queries and connectors) are kept and watched separately
+// from those of the Kafka roles.
 import type { Config } from "@moldau/config-keys";
 import type * as Sdk from "@opentelemetry/sdk-trace-node";
 import type { Logger } from "pino";
@@ -99,21 +103,21 @@ export function startTracing(options: TracingOptions): RunningTracing {
   let slowMs = Infinity;
   let isParentBased = true;
   let parentBudget: ParentBudget | undefined;
-  const limited = () => options.metrics.counter(...LIMITED_COUNTER).cell();
+  const limitedCounter = () => options.metrics.counter(...LIMITED_COUNTER).cell();
   const adjust = (settings: TraceSettings): void => {
     // Without a collector spans are of use only while `moldau trace` runs.
     ratio = collector === undefined ? 0 : settings.sampleRatio;
     slowMs = settings.slowMs || Infinity;
     const perSecond = collector === undefined ? 0 : (settings.parentsPerSecond ?? 0);
-    parentBudget = perSecond > 0 ? new ParentBudget(perSecond, limited(), PARENT_BURST_SECONDS) : undefined;
+    parentBudget = perSecond > 0 ? new ParentBudget(perSecond, limitedCounter(), PARENT_BURST_SECONDS) : undefined;
     isParentBased = settings.parentsPerSecond !== 0;
   };
   adjust(options);
   let watchUntilMs = 0;
   let servicesWatchedUntilMs = 0;
-  let watchedMs = 0;
+  let lastWatchSampleMs = 0;
   let lateSinceMs = 0;
-  let late = 0;
+  let lateCount = 0;
   const sink = {
     service,
     nodeId,
@@ -129,11 +133,15 @@ export function startTracing(options: TracingOptions): RunningTracing {
   const isWatched = (): boolean => {
     const nowMs = performance.now();
     if (nowMs > watchUntilMs) watchUntilMs = 0;
-    if (watchUntilMs === 0 || nowMs - watchedMs < WATCH_EVERY_MS) return false;
-    watchedMs = nowMs;
+    if (watchUntilMs === 0 || nowMs - lastWatchSampleMs < WATCH_EVERY_MS) return false;
+    lastWatchSampleMs = nowMs;
     return true;
   };
-  const samplesNew = (): boolean => (ratio > 0 && random() < ratio) || (watchUntilMs > 0 && isWatched());
+  /** Decides about a request that brings no trace context. */
+  const samplesNew = (): boolean => {
+    if (ratio > 0 && random() < ratio) return true;
+    return watchUntilMs > 0 && isWatched();
+  };
   return {
     // The usual case first: nothing is parsed for a new trace.
     samples: (parent) => (parent === "" ? undefined : parseTraceparent(parent))?.sampled ?? samplesNew(),
@@ -155,9 +163,9 @@ export function startTracing(options: TracingOptions): RunningTracing {
       const nowMs = performance.now();
       if (nowMs - lateSinceMs >= 1_000) {
         lateSinceMs = nowMs;
-        late = 0;
+        lateCount = 0;
       }
-      return ++late > LATE_PER_SECOND ? undefined : new RecordedSpan(sink, name, "", spanOptions);
+      return ++lateCount > LATE_PER_SECOND ? undefined : new RecordedSpan(sink, name, "", spanOptions);
     },
     adjust,
     watch: (forMs) => void (watchUntilMs = Math.max(watchUntilMs, performance.now() + forMs)),

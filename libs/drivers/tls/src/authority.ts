@@ -1,3 +1,6 @@
+// A small certificate authority. Node can read X.509 certificates but not create them, so this file writes their ASN.1
+// structure (RFC 5280, section 4.1) in DER itself. Tags from 0x80 on are context-specific: their low bits are the field
+// numbers of the RFC.
 import {
   createHash,
   createPrivateKey,
@@ -39,6 +42,23 @@ export interface CertificateRequest {
 const DAY_MS = 86_400_000;
 const HOUR_MS = 3_600_000;
 
+const OID = {
+  ecdsaWithSha256: "1.2.840.10045.4.3.2",
+  sha256WithRsa: "1.2.840.113549.1.1.11",
+  ed25519: "1.3.101.112",
+  serverAuth: "1.3.6.1.5.5.7.3.1",
+  clientAuth: "1.3.6.1.5.5.7.3.2",
+  basicConstraints: "2.5.29.19",
+  keyUsage: "2.5.29.15",
+  extendedKeyUsage: "2.5.29.37",
+  subjectAltName: "2.5.29.17",
+  subjectKeyIdentifier: "2.5.29.14",
+  authorityKeyIdentifier: "2.5.29.35",
+};
+const FIELD_TAG = { version: 0xa0, extensions: 0xa3, keyIdentifier: 0x80, dnsName: 0x82, uri: 0x86, ipAddress: 0x87 };
+/** X.509 counts its versions from 0. */
+const VERSION_3 = 2;
+
 /** Creates a self-signed CA, which is valid for ten years by default. Like all keys of this file, its key is EC P-256. */
 export async function createAuthority(name: string, days = 3650): Promise<CertificateAndKey> {
   const { publicKey, key } = await newKey();
@@ -48,12 +68,12 @@ export async function createAuthority(name: string, days = 3650): Promise<Certif
 
 /** Signs a root CA again with the same name and key, so that the certificates which it has issued stay valid. */
 export function renewAuthority({ certificate, key }: CertificateAndKey, days = 3650): CertificateAndKey {
-  const former = new X509Certificate(certificate);
-  if (!former.verify(former.publicKey))
-    throw new TlsError(`${former.subject} is not a root CA; renew it with its issuer`);
-  const request = { subject: distinguishedName(former.raw), days, isAuthority: true };
+  const existing = new X509Certificate(certificate);
+  if (!existing.verify(existing.publicKey))
+    throw new TlsError(`${existing.subject} is not a root CA; renew it with its issuer`);
+  const request = { subject: distinguishedName(existing.raw), days, isAuthority: true };
   return {
-    certificate: signed(request, former.publicKey, { key: createPrivateKey(key), certificate: undefined }),
+    certificate: signed(request, existing.publicKey, { key: createPrivateKey(key), certificate: undefined }),
     key,
   };
 }
@@ -108,14 +128,14 @@ function signed(
   serial[0] = (serial[0]! & 0x7f) | 0x40;
   const toBeSigned = der(
     TAG.sequence,
-    der(0xa0, der(TAG.integer, Buffer.of(2))),
+    der(FIELD_TAG.version, der(TAG.integer, Buffer.of(VERSION_3))),
     der(TAG.integer, serial),
     algorithm.der,
     issuer?.subject ?? subject,
     der(TAG.sequence, time(fromMs), time(untilMs)),
     subject,
     spki,
-    der(0xa3, der(TAG.sequence, ...extensions(request, keyId(spki), keyId(issuer?.publicKey ?? spki)))),
+    der(FIELD_TAG.extensions, der(TAG.sequence, ...extensions(request, keyId(spki), keyId(issuer?.publicKey ?? spki)))),
   );
   const signature = der(TAG.bitString, Buffer.of(0), sign(algorithm.hash, toBeSigned, signer.key));
   const certificate = der(TAG.sequence, toBeSigned, algorithm.der, signature);
@@ -125,11 +145,11 @@ function signed(
 function algorithmOf(key: KeyObject): { hash: string | null; der: Buffer } {
   switch (key.asymmetricKeyType) {
     case "ec":
-      return { hash: "sha256", der: der(TAG.sequence, derOid("1.2.840.10045.4.3.2")) };
+      return { hash: "sha256", der: der(TAG.sequence, derOid(OID.ecdsaWithSha256)) };
     case "rsa":
-      return { hash: "sha256", der: der(TAG.sequence, derOid("1.2.840.113549.1.1.11"), der(TAG.null)) };
+      return { hash: "sha256", der: der(TAG.sequence, derOid(OID.sha256WithRsa), der(TAG.null)) };
     case "ed25519":
-      return { hash: null, der: der(TAG.sequence, derOid("1.3.101.112")) };
+      return { hash: null, der: der(TAG.sequence, derOid(OID.ed25519)) };
     default:
       throw new TlsError(`cannot sign with a key of type ${key.asymmetricKeyType}; use an EC, RSA or Ed25519 key`);
   }
@@ -149,16 +169,17 @@ function keyId(spki: Uint8Array): Buffer {
 function extensions(request: CertificateRequest, subjectKeyId: Buffer, issuerKeyId: Buffer): Buffer[] {
   const { isAuthority = false } = request;
   const names = alternativeNames(request);
+  // The first byte of a bit string is the number of unused bits at its end.
   const bits = isAuthority ? Buffer.of(1, 0x06) : Buffer.of(7, 0x80); // keyCertSign and cRLSign, or digitalSignature
-  const purposes = [derOid("1.3.6.1.5.5.7.3.1"), derOid("1.3.6.1.5.5.7.3.2")]; // server and client
+  const purposes = [derOid(OID.serverAuth), derOid(OID.clientAuth)];
   const constraints = isAuthority ? [der(TAG.boolean, Buffer.of(0xff))] : [];
   return [
-    extension("2.5.29.19", true, der(TAG.sequence, ...constraints)),
-    extension("2.5.29.15", true, der(TAG.bitString, bits)),
-    ...(isAuthority ? [] : [extension("2.5.29.37", false, der(TAG.sequence, ...purposes))]),
-    ...(names.length === 0 ? [] : [extension("2.5.29.17", false, der(TAG.sequence, ...names))]),
-    extension("2.5.29.14", false, der(TAG.octetString, subjectKeyId)),
-    extension("2.5.29.35", false, der(TAG.sequence, der(0x80, issuerKeyId))),
+    extension(OID.basicConstraints, true, der(TAG.sequence, ...constraints)),
+    extension(OID.keyUsage, true, der(TAG.bitString, bits)),
+    ...(isAuthority ? [] : [extension(OID.extendedKeyUsage, false, der(TAG.sequence, ...purposes))]),
+    ...(names.length === 0 ? [] : [extension(OID.subjectAltName, false, der(TAG.sequence, ...names))]),
+    extension(OID.subjectKeyIdentifier, false, der(TAG.octetString, subjectKeyId)),
+    extension(OID.authorityKeyIdentifier, false, der(TAG.sequence, der(FIELD_TAG.keyIdentifier, issuerKeyId))),
   ];
 }
 
@@ -169,11 +190,11 @@ function extension(oid: string, isCritical: boolean, value: Buffer): Buffer {
 
 function alternativeNames({ dnsNames = [], addresses = [], uris = [] }: CertificateRequest): Buffer[] {
   return [
-    ...dnsNames.map((name) => der(0x82, Buffer.from(name, "latin1"))),
-    ...uris.map((uri) => der(0x86, Buffer.from(uri, "latin1"))),
+    ...dnsNames.map((name) => der(FIELD_TAG.dnsName, Buffer.from(name, "latin1"))),
+    ...uris.map((uri) => der(FIELD_TAG.uri, Buffer.from(uri, "latin1"))),
     ...addresses.map((address) => {
       if (isIP(address) === 0) throw new TlsError(`"${address}" is not an IP address; host names belong to dnsNames`);
-      return der(0x87, addressBytes(address));
+      return der(FIELD_TAG.ipAddress, addressBytes(address));
     }),
   ];
 }

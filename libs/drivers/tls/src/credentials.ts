@@ -45,7 +45,9 @@ export class Credentials {
   readonly connections = new TrustedConnections();
   private loaded!: Loaded;
   private files: WatchedFiles | undefined;
+  /** The end of the queue of updates, which run one after another. */
   private work: Promise<unknown> = Promise.resolve();
+  /** The digest of the files at the last failed check. A problem is reported only if the files fail twice with the same content. */
   private refusedDigest = "";
   /** What was last reported, by subject. */
   private readonly reported = new Map<Subject, string>();
@@ -124,6 +126,7 @@ export class Credentials {
     this.files?.close();
   }
 
+  /** Loads the replacement for the current credentials. Rejects if its certificate changes names that must stay. */
   private async successor(settings: TlsSettings, digest: string): Promise<Loaded> {
     const next = await load(settings, digest);
     const wrong = nameProblem(this.loaded.certificate, next.certificate, settings);

@@ -30,6 +30,8 @@ export function readDer(bytes: Uint8Array, offset = 0): DerElement {
   const tag = buffer.readUInt8(offset);
   let position = offset + 2;
   let length = buffer.readUInt8(offset + 1);
+  // A length byte below 0x80 is the length. 0x80 means that two zero bytes end the content. Above it, the low bits count the
+  // bytes of the length.
   if (length === 0x80) {
     let end = position;
     while (buffer.readUInt16BE(end) !== 0) end += readDer(buffer, end).whole.length;
@@ -82,6 +84,8 @@ export function der(tag: number, ...content: readonly Uint8Array[]): Buffer {
 export function derOid(oid: string): Buffer {
   const [first, second, ...rest] = oid.split(".").map(Number);
   const bytes: number[] = [];
+  // The first two numbers are combined into one. Each number is written in base 128, with the high bit set on all but its last
+  // byte.
   for (const part of [first! * 40 + second!, ...rest]) {
     const digits = [part % 128];
     for (let left = Math.floor(part / 128); left > 0; left = Math.floor(left / 128))

@@ -35,9 +35,14 @@ export function nameOf(name: Uint8Array): string {
 export function certificateFields(certificate: Uint8Array): { issuer: Buffer; subject: Buffer; publicKey: Buffer } {
   const [toBeSigned] = childrenOf(readDer(certificate));
   const fields = childrenOf(toBeSigned!);
-  // The version is left out in certificates of version 1.
-  const first = fields[0]!.tag === 0xa0 ? 2 : 1;
-  return { issuer: fields[first + 1]!.whole, subject: fields[first + 3]!.whole, publicKey: fields[first + 4]!.whole };
+  // The fields are version (tag 0xa0, absent in version 1), serial number, algorithm, issuer, validity, subject and public
+  // key.
+  const algorithmIndex = fields[0]!.tag === 0xa0 ? 2 : 1;
+  return {
+    issuer: fields[algorithmIndex + 1]!.whole,
+    subject: fields[algorithmIndex + 3]!.whole,
+    publicKey: fields[algorithmIndex + 4]!.whole,
+  };
 }
 
 function relativeName(set: DerElement): string {

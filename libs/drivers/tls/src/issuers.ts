@@ -18,9 +18,11 @@ export function isValidAt(certificate: X509Certificate, nowMs: number): boolean 
   return nowMs >= Date.parse(certificate.validFrom) && nowMs <= Date.parse(certificate.validTo);
 }
 
+/** The extended key usages serverAuth and clientAuth. */
 const purposes = { server: "1.3.6.1.5.5.7.3.1", client: "1.3.6.1.5.5.7.3.2" } as const;
 /** RSA with MD2, MD4 and MD5. */
 const brokenSignatures = /^1\.2\.840\.113549\.1\.1\.[234]$/;
+/** The DER of 2.5.29.30, the identifier of the name constraints extension. */
 const NAME_CONSTRAINTS = Buffer.from("0603551d1e", "hex");
 
 /**

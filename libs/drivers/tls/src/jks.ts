@@ -1,3 +1,5 @@
+// A JKS file consists of a magic number, a version, the number of entries, the entries, and a SHA-1 digest over the password
+// and all of that. An entry has a kind, an alias, a date, and then a certificate, or an encrypted key with its certificates.
 import { createHash, createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { childrenOf, oidOf, readDer } from "./der";
 import { decryptKey } from "./password-decryption";
@@ -5,8 +7,11 @@ import { type StoreContent, type StoredKey, StoreError, type StorePasswords } fr
 
 /** Java mixes this into a store's digest. */
 const SALT_OF_STORES = "Mighty Aphrodite";
+/** Identifies Sun's own encryption of keys in JKS. */
 const PROTECTION = "1.3.6.1.4.1.42.2.17.1.1";
 const DIGEST_BYTES = 20;
+const MAGIC_BYTES = 4;
+const ENTRY_KIND = { privateKey: 1, trustedCertificate: 2, secretKey: 3 };
 
 /**
  * Reads JKS, which is Kafka's default, and JCEKS. Throws a StoreError, or any other error if the file is damaged. Source:
@@ -21,7 +26,7 @@ export function readJks(bytes: Buffer, { store, key = store }: StorePasswords): 
       .update(bytes.subarray(0, end));
     if (!digest.digest().equals(bytes.subarray(end))) throw new StoreError("wrong-password");
   }
-  let position = 4;
+  let position = MAGIC_BYTES;
   const integer = (): number => {
     position += 4;
     return bytes.readUInt32BE(position - 4);
@@ -47,19 +52,22 @@ export function readJks(bytes: Buffer, { store, key = store }: StorePasswords): 
     const kind = integer();
     skipText(); // alias
     take(8); // date
-    if (kind === 2) trusted.push(certificate());
-    else if (kind === 1) {
+    if (kind === ENTRY_KIND.trustedCertificate) trusted.push(certificate());
+    else if (kind === ENTRY_KIND.privateKey) {
       const encrypted = take(integer());
       const certificates = Array.from({ length: Math.min(integer(), 100) }, certificate);
       keys.push({ decrypt: () => unprotected(encrypted, key), own: certificates[0], certificates });
-    } else if (kind === 3)
+    } else if (kind === ENTRY_KIND.secretKey)
       throw new StoreError("unsupported", "a secret key in JCEKS, which is a serialized Java object,");
     else throw new StoreError("damaged");
   }
   return { keys, trusted };
 }
 
-/** Decrypts a key: SHA-1 of password and salt makes a stream of bytes. */
+/**
+ * Decrypts a key. In JKS, the data consists of a salt, the encrypted key and a checksum. The key is XORed with a chain of
+ * SHA-1 digests, each over the password and the previous digest, starting from the salt.
+ */
 async function unprotected(encrypted: Buffer, password: string | undefined): Promise<KeyObject> {
   if (password === undefined) {
     // keytool does not allow an empty password, but programs that use Java's API do.

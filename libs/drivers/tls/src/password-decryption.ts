@@ -1,3 +1,7 @@
+// Decrypts the password-protected parts of key stores and PEM keys. An object identifier (OID) in the file names one of four
+// schemes: PBES2, which is the current one; PBES1 with DES; the ciphers of PKCS12 itself; and Sun's scheme for JCEKS. They
+// differ in how they derive key and initialisation vector from the password. Stores that older Java versions wrote still use
+// the last three.
 import { createDecipheriv, createPrivateKey, hash, type KeyObject, pbkdf2 } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -30,7 +34,7 @@ const ciphers: Readonly<Record<string, readonly [name: string, keyBytes: number]
   "1.2.840.113549.3.7": ["des-ede3-cbc", 24],
 };
 /** The ciphers of PKCS12 itself, which are out of date. */
-const oldCiphers: Readonly<Record<string, readonly [name: "des" | "rc2" | "rc4", keyBytes: number]>> = {
+const pkcs12Ciphers: Readonly<Record<string, readonly [name: "des" | "rc2" | "rc4", keyBytes: number]>> = {
   "1.2.840.113549.1.12.1.1": ["rc4", 16],
   "1.2.840.113549.1.12.1.2": ["rc4", 5],
   "1.2.840.113549.1.12.1.3": ["des", 24],
@@ -52,23 +56,26 @@ export async function decrypt(algorithm: DerElement, data: Uint8Array, password:
   const [type, parameters] = childrenOf(algorithm);
   const oid = oidOf(type!.content);
   if (oid === PBES2) return decryptByPbes2(parameters!, data, password);
-  const [old, digest] = [oldCiphers[oid], pbes1Digests[oid]];
-  if (old === undefined && digest === undefined && oid !== JCEKS_PROTECTION) throw unsupported("encryption", type!);
+  const [pkcs12Cipher, digest] = [pkcs12Ciphers[oid], pbes1Digests[oid]];
+  if (pkcs12Cipher === undefined && digest === undefined && oid !== JCEKS_PROTECTION)
+    throw unsupported("encryption", type!);
   const [saltElement, count] = childrenOf(parameters!);
   const salt = saltElement!.content;
   const iterations = integerOf(count!);
+  // The scheme is PBES1.
   if (digest !== undefined) {
     const derived = await rehash(digest, Buffer.concat([Buffer.from(password), salt]), iterations);
     return decryptDes(derived.subarray(0, 8), derived.subarray(8, 16), data);
   }
-  if (old === undefined) {
-    // Source: PBES1Core in OpenJDK. Each half of the salt is hashed with the password again and again.
+  if (pkcs12Cipher === undefined) {
+    // The scheme is that of JCEKS. Each half of the salt is hashed with the password again and again. Source: PBES1Core in
+    // OpenJDK.
     const secret = Buffer.from(password, "latin1");
     const half = (at: number) => rehash("md5", Buffer.concat([salt.subarray(at, at + 4), secret]), iterations, secret);
     const derived = Buffer.concat([await half(0), await half(4)]);
     return decryptDes(derived.subarray(0, 24), derived.subarray(24), data);
   }
-  const [cipher, keyBytes] = old;
+  const [cipher, keyBytes] = pkcs12Cipher;
   const derive = (purpose: 1 | 2, bytes: number) =>
     deriveKey({ algorithm: "sha1", purpose, password, salt, iterations, bytes });
   const key = await derive(1, keyBytes);

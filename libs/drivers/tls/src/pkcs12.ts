@@ -1,3 +1,6 @@
+// A PKCS12 file consists of a version, its content, and an optional MAC over the content, which also proves the password. The
+// content is a list of parts, each plain or encrypted, and each part is a list of bags. A bag holds one certificate or one
+// key; a shrouded key bag holds an encrypted key. A key and its own certificate have the same LOCAL_KEY_ID attribute.
 import { createHmac, createPrivateKey, type KeyObject, timingSafeEqual, X509Certificate } from "node:crypto";
 import { childrenOf, type DerElement, integerOf, octetsOf, oidOf, readDer, TAG } from "./der";
 import {

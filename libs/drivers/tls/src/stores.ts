@@ -52,7 +52,7 @@ export async function openKeyStore(
     keys.map(async (stored) => {
       // A renewed certificate has the key of its predecessor, so the one that the store names comes first.
       const chain = [...(stored.own ? [stored.own] : []), ...stored.certificates.filter((each) => each !== stored.own)];
-      return checkedEntry({ key: await stored.decrypt().catch(inWords(place)), chain }, where);
+      return checkedEntry({ key: await stored.decrypt().catch(throwExplained(place)), chain }, where);
     }),
   );
   const entries = opened.flatMap((result) => (result.status === "fulfilled" ? [result.value] : []));
@@ -83,6 +83,7 @@ async function trustedIn(content: Buffer, password: string | undefined, where: s
   return [...trusted, ...keys.flatMap(({ own }) => own ?? [])];
 }
 
+/** Describes a store for error messages. `where` is its configuration key and value. */
 interface Place {
   readonly where: string;
   readonly kind: "keystore" | "truststore";
@@ -94,11 +95,12 @@ async function openStore(bytes: Buffer, passwords: StorePasswords, place: Place)
   try {
     return place.format === "JKS" ? readJks(bytes, given) : await readPkcs12(bytes, given);
   } catch (error) {
-    return inWords(place)(error);
+    return throwExplained(place)(error);
   }
 }
 
-function inWords({ where, kind, format }: Place): (error: unknown) => never {
+/** Returns an error handler that throws a TlsError with the store's name, the cause and the remedy. */
+function throwExplained({ where, kind, format }: Place): (error: unknown) => never {
   return (error) => {
     const { problem, feature } = error instanceof StoreError ? error : new StoreError("damaged");
     throw new TlsError(`${where}: ${causes[problem](kind, format, feature)}`);

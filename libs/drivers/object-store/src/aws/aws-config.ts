@@ -1,4 +1,5 @@
-// The settings that AWS's tools share. A variable takes precedence over the profile.
+// The settings that AWS's tools share: environment variables, and the profiles in `~/.aws/config` and `~/.aws/credentials`. A
+// variable takes precedence over the profile.
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { textOf } from "@moldau/config";
@@ -85,7 +86,8 @@ export class AwsConfig {
 }
 
 export function homeOf({ HOME, USERPROFILE, HOMEDRIVE = "C:", HOMEPATH }: Environment): string | undefined {
-  return HOME || USERPROFILE || (HOMEPATH && HOMEDRIVE + HOMEPATH) || undefined;
+  const windowsHome = HOMEPATH ? HOMEDRIVE + HOMEPATH : undefined;
+  return HOME || USERPROFILE || windowsHome;
 }
 
 async function readSharedFile(env: Environment, variable: string, name: string): Promise<SharedFile> {

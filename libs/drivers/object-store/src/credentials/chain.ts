@@ -20,7 +20,11 @@ const NAMED_SOURCES = new Map<string, Source>([
 
 const CHAIN: readonly Source[] = [fromVariables, fromSelectedProfile, fromWebIdentity, fromContainer, fromInstance];
 
-/** Returns a function that finds credentials. After its first success it uses the same source, so the identity stays the same. */
+/**
+ * Returns a function that finds credentials. After its first success it uses the same source, so the identity stays the
+ * same. `onlyProfile` is set if the user has supplied a credentials file, which is then the only source. `keysName` is the
+ * caller's setting for explicit keys, which the error message mentions.
+ */
 export function credentialChain(options: {
   onlyProfile: boolean;
   keysName?: string | undefined;
@@ -77,7 +81,10 @@ function fromSelectedProfile(lookup: Lookup): Promise<Credentials | undefined> |
   return config.namedProfile || config.profile() ? fromProfile(lookup, config.profileName, []) : undefined;
 }
 
-/** `referrers`: the profiles that led to this one through `source_profile`. */
+/**
+ * Returns the credentials of a profile: its keys, a role that it assumes, a process's output, or single sign-on. `referrers`
+ * are the profiles that led to this one through `source_profile`.
+ */
 async function fromProfile(
   lookup: Lookup,
   name: string,
@@ -116,6 +123,7 @@ async function fromProfile(
   return profile.has("credential_source") ? fromSourceOf(lookup, name, profile, referrers) : undefined;
 }
 
+/** Returns the credentials with which a profile assumes its role, from its `source_profile` or its `credential_source`. */
 async function fromSourceOf(
   lookup: Lookup,
   name: string,

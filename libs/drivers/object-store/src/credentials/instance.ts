@@ -1,4 +1,6 @@
 // The role of an EC2 instance. Source: AWS SDKs and Tools Reference Guide, "IMDS credential provider".
+// The instance metadata service (IMDS) takes three requests: for a session token (IMDSv2), for the name of the role, and for
+// its credentials. If no token is issued, the other two are tried without one (IMDSv1).
 import { TransportError } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
 import { endpointUrlOf } from "../aws/partitions";
@@ -54,10 +56,10 @@ export async function fromInstance(lookup: Lookup): Promise<Credentials | undefi
   const tokenRequest = requestOf("PUT", "/latest/api/token", {
     "x-aws-ec2-metadata-token-ttl-seconds": TOKEN_TTL_SECONDS,
   });
-  let issued = await probe(tokenRequest);
-  if (issued && issued.status !== 200 && !NO_TOKENS.includes(issued.status))
-    issued = await requestFrom(SOURCE, lookup, tokenRequest);
-  const token = issued?.status === 200 ? issued.body.toString().trim() : undefined;
+  let tokenResponse = await probe(tokenRequest);
+  if (tokenResponse && tokenResponse.status !== 200 && !NO_TOKENS.includes(tokenResponse.status))
+    tokenResponse = await requestFrom(SOURCE, lookup, tokenRequest);
+  const token = tokenResponse?.status === 200 ? tokenResponse.body.toString().trim() : undefined;
   // The token's response does not reach a container if the instance's hop limit is 1. IMDSv1 may still work then.
   if (token === undefined && config.isOn("ec2_metadata_v1_disabled")) return undefined;
   if (token !== undefined && !/^[!-~]+$/.test(token)) return undefined;

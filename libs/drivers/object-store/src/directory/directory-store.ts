@@ -166,7 +166,8 @@ export function directoryStore(location: string, disk: Disk = nodeDisk, { isShar
   ): AsyncGenerator<ObjectEntry> {
     for (const { name, isDirectory } of (await call(options, () => ifPresent(disk.list(join(root, folder))))) ?? []) {
       const key = folder + name;
-      if (!key.startsWith(prefix) || name === LOCK_FOLDER || (isTemporary(name) && !options.unfinished)) continue;
+      if (!key.startsWith(prefix) || name === LOCK_FOLDER) continue;
+      if (isTemporary(name) && !options.unfinished) continue;
       if (isDirectory) yield* entriesIn(`${key}/`, prefix, options);
       else {
         const facts = await call(options, () => ifPresent(disk.facts(join(root, key))));

@@ -27,6 +27,7 @@ export function ifPresent<T>(call: Promise<T>): Promise<T | undefined> {
   });
 }
 
+/** Writes each file under a temporary name, syncs it, and then gives it its name. With `isShared`, other users may read the files. */
 export class DirectoryWriter {
   private isRootDurable = false;
 
@@ -138,6 +139,7 @@ export class DirectoryWriter {
     this.isRootDurable = true;
   }
 
+  /** Runs a rename or a deletion, and retries it for some seconds while another program has the file open. */
   private async whenClosed({ signal }: CallOptions, change: () => Promise<void>): Promise<void> {
     const codes = this.disk.rules?.locksOpenFiles ? IN_USE : ["EBUSY"];
     for (const pauseMs of IN_USE_PAUSES_MS) {

@@ -4,9 +4,9 @@ import { type HttpResponse, retryAfterMs } from "@moldau/http-client";
 
 const BACKOFF = { firstMs: 125, maxMs: 20_000, factor: 3 };
 
-/** 501 is the one server error that is permanent. */
+/** Whether a retry may succeed: after a timeout (408), throttling (429), or any server error except Not Implemented (501). */
 export function isTransientStatus(status: number): boolean {
-  return status === 408 || status === 429 || (status >= 500 && status !== 501);
+  return status >= 500 ? status !== 501 : status === 408 || status === 429;
 }
 
 /**

@@ -83,7 +83,11 @@ export class S3Client {
     );
   }
 
-  /** @throws ObjectStoreError, or the signal's reason */
+  /**
+   * Sends a request until it succeeds or fails in a way that the caller expects. A correction, such as another region,
+   * repeats it at once and does not count as an attempt. A transient failure repeats it after a pause.
+   * @throws ObjectStoreError, or the signal's reason
+   */
   async send(request: S3Request): Promise<S3Response> {
     const { method, signal } = request;
     const { http, attemptsMax, names, lookup } = this.settings;
@@ -150,6 +154,7 @@ export class S3Client {
     }
   }
 
+  /** Builds the headers. Conditional writes get no storage class. */
   private async headersOf(request: S3Request, checksum: Checksum): Promise<Record<string, string>> {
     const { method, query, body, headers = {} } = request;
     const storageClass = "if-match" in headers || "if-none-match" in headers ? undefined : this.settings.storageClass;

@@ -1,4 +1,5 @@
 // Where the requests for a bucket go. Source: the endpoint rule set of S3 in AWS's SDKs; for a custom endpoint, the AWS CLI.
+// With virtual addressing, the bucket is part of the host name. With path addressing, it begins the path.
 import { isIP } from "node:net";
 import { hostOf } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
@@ -57,6 +58,7 @@ export function resolveEndpoint(bucket: string, options: S3Options, config: AwsC
   if (addressing === "virtual" && !canBeVirtual(resolved)) {
     throw invalid(`the bucket ${bucket} cannot be part of this host name; set ${names.addressing} to path`);
   }
+  // This throws for an invalid combination of variants, before the first request.
   bucketUrlOf(resolved);
   return resolved;
 }
@@ -72,7 +74,8 @@ export function canBeVirtual({ bucket, custom }: S3Endpoint): boolean {
 export function bucketUrlOf(endpoint: S3Endpoint): string {
   const { bucket, custom, addressing } = endpoint;
   // Most other stores have no wildcard DNS name, so their default is the path.
-  const isVirtual = (addressing === "virtual" || (addressing === "auto" && !custom)) && canBeVirtual(endpoint);
+  const prefersVirtual = addressing === "virtual" || (addressing === "auto" && !custom);
+  const isVirtual = prefersVirtual && canBeVirtual(endpoint);
   const { protocol, host, pathname } = custom ?? new URL(`https://${awsHostOf(endpoint, isVirtual)}`);
   const path = pathname.replace(/\/+$/, "");
   return isVirtual ? `${protocol}//${bucket}.${host}${path}` : `${protocol}//${host}${path}/${bucket}`;
@@ -89,7 +92,8 @@ function awsHostOf(endpoint: S3Endpoint, isVirtual: boolean): string {
   if (accelerate && (fips || !isVirtual)) {
     throw invalid("use_accelerate_endpoint needs the bucket in the host name, and cannot be combined with FIPS");
   }
-  const isGlobal = accelerate || (region === "aws-global" && !fips && !dualStack);
+  const isPlainGlobal = region === "aws-global" && !fips && !dualStack;
+  const isGlobal = accelerate || isPlainGlobal;
   let service = "s3";
   if (accelerate) service = "s3-accelerate";
   else if (fips) service = "s3-fips";

@@ -68,7 +68,8 @@ export function rejectsCredentials({ code }: S3Failure): boolean {
 /** Stores that do not implement CRC-32C or unsigned payloads have no common error code, but they name the header. */
 export function rejectsChecksum(failure: S3Failure): boolean {
   const { status, message } = failure;
-  return (status === 400 || status === 501) && !isTransient(failure) && /checksum|crc32|md5|sha256/i.test(message);
+  if (status !== 400 && status !== 501) return false;
+  return !isTransient(failure) && /checksum|crc32|md5|sha256/i.test(message);
 }
 
 export function needsVirtualHost({ code }: S3Failure): boolean {

@@ -22,6 +22,10 @@ const STALL_MS = 30_000;
 const ATTEMPT_TIMEOUT_MS = 5 * 60_000;
 const PART_BYTES = 8 * 1024 * 1024;
 
+/**
+ * Returns the object store at `s3://BUCKET/FOLDER`. It reads AWS's configuration files, and looks up credentials at the
+ * first request. An object's version is its ETag.
+ */
 export async function openS3Store(location: string, options: S3Options): Promise<ObjectStore> {
   const { env = {}, keys, role, objectHeaders, lookup, checksum, onRequest } = options;
   const { bucket, prefix } = parseLocation(location);

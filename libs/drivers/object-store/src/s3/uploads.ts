@@ -38,7 +38,10 @@ export class PartMemory {
   }
 }
 
-/** Uses a single request for a stream of up to one part, and for a buffer of up to two. */
+/**
+ * Uploads an object. A stream of up to one part, or a buffer of up to two, takes a single request. Anything larger is a
+ * multipart upload with several parts in flight, which the first failure aborts.
+ */
 export async function upload(
   client: S3Client,
   key: string,
@@ -129,6 +132,7 @@ class MultipartUpload {
 
   async add(body: Uint8Array, signal: AbortSignal): Promise<void> {
     const { client, key, uploadId, parts } = this;
+    // This reserves the part's place. Part numbers count from 1, like the length that `push` returns.
     const number = parts.push("");
     if (number > PARTS_MAX) throw client.error("rejected", `${key} needs more than ${PARTS_MAX} parts`);
     const { headers, sentCrc } = await client.send({

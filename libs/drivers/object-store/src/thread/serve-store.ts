@@ -1,3 +1,6 @@
+// The worker thread of a `threadedStore`. It opens the real store, and serves the main thread's calls through a `Channel`. A
+// list or a read is a stream, whose items the main thread pulls with "next" until it sends "end". The body of an upload is
+// pulled the other way.
 import { readSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
 import type { FileRange, Piece } from "@moldau/base";
@@ -31,6 +34,8 @@ export function serveStore<Inspection>(inspect: (inspection: Inspection) => Insp
 
   async function handle(method: string, args: unknown[], signal: AbortSignal): Promise<unknown> {
     const store = await opening;
+    // The arguments depend on the method: get(key, range, into), put(key, bytes), putStream(key, bodyId, inspection),
+    // swap(key, bytes, expected), and list or read(key, range, streamId).
     const [key, argument, last] = args as [string, unknown, unknown];
     switch (method) {
       case "open":
@@ -94,6 +99,7 @@ function readRange({ descriptor, position, length }: FileRange, memory: ArrayBuf
   throw new Error("the file was truncated during its upload");
 }
 
+/** Copies bytes that are only a part of their buffer, because a message passes the whole buffer to the other thread. */
 function inOwnMemory(bytes: Uint8Array): Uint8Array {
   return bytes.byteLength === bytes.buffer.byteLength ? bytes : copyOf(bytes);
 }

@@ -83,12 +83,12 @@ export function threadedStore(settings: ThreadSettings, onRequest?: RequestListe
 
   async function* stream<T>(method: string, key: string, { range, signal }: ReadOptions = {}): AsyncGenerator<T> {
     const id = ++lastId;
-    const used = channel();
+    const streamChannel = channel();
     try {
-      await used.call(method, [key, range, id], signal);
-      for (let item; (item = await used.call<T | undefined>("next", [id], signal));) yield item;
+      await streamChannel.call(method, [key, range, id], signal);
+      for (let item; (item = await streamChannel.call<T | undefined>("next", [id], signal));) yield item;
     } finally {
-      used.call("end", [id]).catch(() => undefined);
+      streamChannel.call("end", [id]).catch(() => undefined);
     }
   }
 

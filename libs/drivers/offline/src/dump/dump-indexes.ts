@@ -22,7 +22,7 @@ export function* dumpIndex(file: string, options: IndexOptions, findings: Findin
       return;
     }
     if (options.indexSanityCheck) {
-      refuse(file, index.defect(bytes.length, Infinity));
+      throwIfDefective(file, index.defect(bytes.length, Infinity));
       yield out(`${file} passed sanity check.`);
       return;
     }
@@ -52,13 +52,13 @@ export function* dumpTimeIndex(file: string, options: IndexOptions, findings: Fi
   const offsetsFile = siblingOf(file, ".index");
   const offsets = new OffsetIndex(baseOffset, existsSync(offsetsFile) ? readFileSync(offsetsFile) : undefined);
   if (options.indexSanityCheck) {
-    refuse(file, index.defect(bytes.length));
+    throwIfDefective(file, index.defect(bytes.length));
     yield out(`${file} passed sanity check.`);
     return;
   }
   const log = new BatchFile(logOf(file));
   try {
-    let before = -1;
+    let previousTimestamp = -1;
     for (let slot = 0; slot < index.count; slot++) {
       const { timestamp, offset } = index.entry(slot);
       if (offset === index.baseOffset && slot > 0) return;
@@ -69,10 +69,10 @@ export function* dumpTimeIndex(file: string, options: IndexOptions, findings: Fi
         if (found.maxTimestamp !== timestamp) {
           findings.timestampMismatches.add(absolute(file), [timestamp, found.maxTimestamp]);
         }
-        if (before >= timestamp) findings.outOfOrder.add(absolute(file), [timestamp, before]);
+        if (previousTimestamp >= timestamp) findings.outOfOrder.add(absolute(file), [timestamp, previousTimestamp]);
       }
       if (!options.verifyIndexOnly) yield out(`timestamp: ${timestamp} offset: ${offset}`);
-      before = timestamp;
+      previousTimestamp = timestamp;
     }
   } finally {
     log.close();
@@ -106,6 +106,6 @@ function logOf(file: string): string {
   return log;
 }
 
-function refuse(file: string, defect: string | undefined): void {
+function throwIfDefective(file: string, defect: string | undefined): void {
   if (defect !== undefined) throw new OfflineError(`${file} is corrupt: ${defect}; a broker rebuilds it at startup`);
 }

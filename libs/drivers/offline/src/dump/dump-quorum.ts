@@ -5,7 +5,10 @@ import { bytesWithoutSecrets } from "../secrets";
 import type { DumpOptions } from "./dump-options";
 import { type DumpLine, out } from "./lines";
 
-/** Moldau's own metadata log and its snapshots, in lines like those of Kafka's: one entry in place of a batch. */
+/**
+ * Prints a file of Moldau's own metadata log, or one of its snapshots, in the style of kafka-dump-log. That log has Raft
+ * entries instead of batches, so each entry gets the line of a batch.
+ */
 export function* dumpQuorumFile(file: string, content: QuorumFile, options: DumpOptions): Generator<DumpLine, void> {
   if (content.kind === "snapshot") {
     yield out(`Snapshot end offset: ${content.offset}, epoch: ${content.epoch}`);

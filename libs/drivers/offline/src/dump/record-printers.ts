@@ -71,6 +71,10 @@ interface KeyedRecord {
   valueVersion: number;
 }
 
+/**
+ * Returns the printer for a coordinator's topic, whose keys begin with the record's type. `read` returns null for an unknown
+ * type. `replace` may supply a function that prints some fields of a record type in its own way.
+ */
 function keyedPrinter(
   read: (key: Uint8Array, value: Uint8Array | null) => KeyedRecord | null,
   replace?: (name: string) => FieldJson | undefined,

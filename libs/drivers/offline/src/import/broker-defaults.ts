@@ -6,6 +6,7 @@ import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { OfflineError } from "../errors";
 
 const RETENTION = "log.retention.ms";
+const KAFKA_DEFAULT_RETENTION_MS = 604_800_000;
 /** Each topic key that decides which records are kept has its dynamic broker key here, and then that key's static synonyms. */
 const BROKER_KEYS: Readonly<Record<string, readonly [string, ...string[]]>> = {
   "retention.ms": [RETENTION, "log.retention.minutes", "log.retention.hours"],
@@ -25,7 +26,11 @@ export interface BrokerDefaults {
   readonly notes: readonly string[];
 }
 
-/** Without Kafka's file, retention is turned off until the operator chooses one. @throws OfflineError */
+/**
+ * Returns the cluster-wide defaults that keep the imported topics' retention and cleanup policy, from Kafka's
+ * `server.properties`. Without that file, retention is turned off until the operator chooses one.
+ * @throws OfflineError
+ */
 export function brokerDefaultsOf(image: MetadataImage, file: string | undefined): BrokerDefaults {
   const dynamic = image.configs(ConfigResourceType.BROKER, "");
   if (file === undefined) return withoutFile(dynamic);
@@ -48,15 +53,15 @@ export function brokerDefaultsOf(image: MetadataImage, file: string | undefined)
 
 function withoutFile(dynamic: ReadonlyMap<string, string>): BrokerDefaults {
   const unknown = "Kafka's default retention and cleanup policy are unknown without --kafka-config";
-  const former = dynamic.get(RETENTION);
-  // A dynamic retention had no effect if the file made topics compacted.
-  if (former === "-1" || (former !== undefined && dynamic.has("log.cleanup.policy")))
+  const dynamicRetention = dynamic.get(RETENTION);
+  // A limited retention is kept only if the cleanup policy is known too: it had no effect if the file made topics compacted.
+  if (dynamicRetention === "-1" || (dynamicRetention !== undefined && dynamic.has("log.cleanup.policy")))
     return { defaults: new Map(), notes: [] };
   return {
     defaults: new Map([[RETENTION, "-1"]]),
     notes: [
       `${unknown}, so topics without their own retention.ms keep all records, and can fill the disks. After the start, set Kafka's values: ` +
-        `moldau config set broker all ${RETENTION}=${former ?? 604_800_000} log.cleanup.policy=${dynamic.get("log.cleanup.policy") ?? "delete"}`,
+        `moldau config set broker all ${RETENTION}=${dynamicRetention ?? KAFKA_DEFAULT_RETENTION_MS} log.cleanup.policy=${dynamic.get("log.cleanup.policy") ?? "delete"}`,
     ],
   };
 }

@@ -9,7 +9,9 @@ import { OfflineError } from "../errors";
 
 const SNAPSHOT = /^(\d{20})-(\d{10})\.checkpoint$/;
 const SEGMENT = /^(\d{20})\.log$/;
+/** The type of the control record that ends a snapshot, and the position of that number's low byte in the record's key. */
 const FOOTER = 4;
+const CONTROL_TYPE_AT = 3;
 
 /**
  * Reads `__cluster_metadata-0`: the newest complete snapshot, then the log after it. Records of aborted and unfinished metadata
@@ -73,20 +75,20 @@ export function readMetadataLog(directory: string): KafkaMetadata {
 /** Returns undefined for a snapshot without its footer: the node stopped while writing it. */
 function readSnapshot(path: string): MetadataRecord[] | undefined {
   const records: MetadataRecord[] = [];
-  let whole = false;
+  let hasFooter = false;
   const file = new BatchFile(path);
   try {
     for (const { header, bytes } of file.batches()) {
       const cursor = cursorOf(bytes, 0, { decompress }, header);
       while (cursor.next()) {
         if (!isControl(header.attributes)) records.push(readRecord(path, cursor.offset, cursor.value()));
-        else if (cursor.key()?.[3] === FOOTER) whole = true;
+        else if (cursor.key()?.[CONTROL_TYPE_AT] === FOOTER) hasFooter = true;
       }
     }
   } finally {
     file.close();
   }
-  return whole ? records : undefined;
+  return hasFooter ? records : undefined;
 }
 
 function readRecord(path: string, offset: number, value: Uint8Array | null): MetadataRecord {

@@ -127,9 +127,10 @@ export async function writeDataDirectory(
   for (const { nodeId } of plan.nodes) directoryIds.set(nodeId, randomUuid(options.random));
 
   const progress = { partitions: 0, partitionsTotal: fileList.replicas.length, copiedBytes: 0 };
-  const tell = () => options.onProgress({ ...progress, copyBytesTotal: copyBytes });
+  const reportProgress = () => options.onProgress({ ...progress, copyBytesTotal: copyBytes });
   for (const node of plan.nodes) await fs.mkdir(join(building, brokerDirectory(node.nodeId)));
-  // In parallel, because each file waits for its own sync.
+  // Partitions are copied in parallel, because each file waits for its own sync. Their directories are created one at a time,
+  // because their names may differ only in case.
   const oneAtATime = new Semaphore(1);
   await forEachLimited(fileList.replicas, PARTITIONS_AT_ONCE, async ({ replica, files }) => {
     const directory = join(building, brokerDirectory(replica.nodeId));
@@ -141,11 +142,11 @@ export async function writeDataDirectory(
         methodFrom.get(replica.directory.path) ?? "copy",
         operations,
       );
-      tell();
+      reportProgress();
     }
     await nodeDisk.syncDirectory(target);
     progress.partitions++;
-    tell();
+    reportProgress();
   });
   for (const node of plan.nodes) {
     await finishBroker(join(building, brokerDirectory(node.nodeId)), node, plan, directoryIds.get(node.nodeId)!);
@@ -185,9 +186,10 @@ async function chooseTransferMethods(
   operations: FileOperations,
 ): Promise<{ methodFrom: Map<string, TransferMethod>; copyBytes: number }> {
   const methodFrom = new Map<string, TransferMethod>();
+  // A copy that the file system can make as a clone needs no space.
   const clones = new Map<string, boolean>();
   let copyBytes = 0;
-  let roomBytes = 0;
+  let neededBytes = 0;
   for (const { replica, files } of fileList.replicas) {
     const { path } = replica.directory;
     if (files[0] !== undefined && !clones.has(path)) {
@@ -206,13 +208,13 @@ async function chooseTransferMethods(
     }
     const copied = files.reduce((sum, file) => sum + (file.link && method !== "copy" ? 0 : file.bytes), 0);
     copyBytes += copied;
-    if (!clones.get(path)) roomBytes += copied;
+    if (!clones.get(path)) neededBytes += copied;
   }
   for (const [path, method] of methodFrom) {
     if (method === "copy") onNote(`the file system cannot clone or link files of ${path}; they are copied`);
   }
   if (copyBytes !== fileList.copyBytes) onNote(`to copy: ${bytesText(copyBytes)}`);
-  await requireSpace(building, roomBytes, operations);
+  await requireSpace(building, neededBytes, operations);
   return { methodFrom, copyBytes };
 }
 

@@ -17,8 +17,9 @@ export interface Expected {
 }
 
 /**
- * Judges a peer after the handshake, in which OpenSSL has checked the certificate's chain and dates. The host name does not matter: it is
- * the identity that tells one process from another.
+ * Decides whether a peer is a node of this cluster, and the expected one. OpenSSL has checked the certificate's chain and
+ * dates in the handshake. The host name does not matter: a node certificate names the node's cluster, roles and id, and that
+ * identity is compared.
  */
 export function judge(socket: TLSSocket, tls: ClusterTls, expected?: Expected): PeerVerdict {
   const certificate = socket.getPeerX509Certificate();

@@ -33,19 +33,20 @@ export function secureConnections(
 ): (socket: Socket) => void {
   const { server, start } = tlsServer(tls, { ALPNProtocols: SERVED_PROTOCOLS });
   /** The connections in a TLS handshake, by the peer's address and port. */
-  const shaking = new Map<string, Socket>();
-  const done = (peer: string): Socket | undefined => {
-    const below = shaking.get(peer);
-    shaking.delete(peer);
+  const handshaking = new Map<string, Socket>();
+  const endHandshake = (peer: string): Socket | undefined => {
+    const below = handshaking.get(peer);
+    handshaking.delete(peer);
     return below;
   };
 
   server.on("secureConnection", (socket) => {
     socket.on("error", ignore);
     const peer = peerOf(socket);
-    const below = done(peer);
+    const below = endHandshake(peer);
     // The peer is neither a node nor a gRPC tool, or it has already disconnected.
     if (!socket.alpnProtocol || below === undefined) return void socket.destroy();
+    // After the handshake, `greet` tells the peer whether it is accepted, or why not.
     const verdict = judge(socket, tls);
     if ("identity" in verdict) {
       const caller = { identity: verdict.identity, certificate: factsOf(verdict.certificate) };
@@ -59,7 +60,7 @@ export function secureConnections(
   server.on("tlsClientError", (error, socket) => {
     const { remoteAddress } = socket;
     const peer = peerOf(socket);
-    done(peer);
+    endHandshake(peer);
     // A peer that disconnects at once is only checking the port.
     if (remoteAddress === undefined || (error as NodeJS.ErrnoException).code === "ECONNRESET") return;
     onRefused({ by: "us", peer, reason: `the TLS handshake failed: ${error.message}` });
@@ -67,13 +68,14 @@ export function secureConnections(
 
   let dueMs = -Infinity;
   return (socket) => {
-    if (shaking.size >= HANDSHAKES_MAX) oldestOfMost(shaking.values()).destroy();
+    if (handshaking.size >= HANDSHAKES_MAX) oldestOfMost(handshaking.values()).destroy();
     const peer = peerOf(socket);
-    shaking.set(peer, socket);
+    handshaking.set(peer, socket);
     socket.once("close", () => {
-      if (shaking.get(peer) === socket) shaking.delete(peer);
+      if (handshaking.get(peer) === socket) handshaking.delete(peer);
     });
     const now = performance.now();
+    // Each handshake gets the next free slot. Unused slots of the recent past allow a burst.
     dueMs = Math.max(dueMs + PACE_MS, now - BURST * PACE_MS);
     if (dueMs <= now) return start(socket);
     setTimeout(

@@ -17,14 +17,14 @@ export interface BulkLaneOptions {
 }
 
 /**
- * One end of a bulk lane: a second connection beside a pipe (`pipe/pipe.ts`). It carries the records of a message as parcels,
- * which are length-prefixed runs of bytes.
- * HTTP/2 copies every byte twice at each end, and cannot send from a file. The lane decides nothing. Each frame on the pipe lists
- * its parcels, they are sent in the order of the frames, and they count against the pipe's windows. A frame and its parcels may
- * arrive in either order; this class brings them together.
+ * One end of a bulk lane. Calls between two processes travel as frames on a gRPC stream, the pipe. HTTP/2 copies every byte
+ * twice at each end, and cannot send from a file, so large records travel on this second connection instead, as parcels:
+ * length-prefixed runs of bytes. Each frame lists its parcels, they are sent in the order of the frames, and they count
+ * against the pipe's flow-control window. A frame and its parcels may arrive in either order; this class brings them
+ * together.
  *
- * The lane is always read, so a slow client of a gateway holds up no other one. The windows bound what can arrive, and a peer that
- * exceeds them loses the lane.
+ * The lane is always read, so a slow client of a gateway holds up no other one. The window bounds what can arrive, and a
+ * peer that exceeds it loses the lane.
  */
 export class BulkLane implements Lane {
   readonly number: number;
@@ -56,6 +56,7 @@ export class BulkLane implements Lane {
       memory: messageMemory,
       admits: (length) => {
         if (length > 0) return this.count(length, +1);
+        // A length of zero is a keep-alive.
         this.isAccepted = true;
         return true;
       },
@@ -125,6 +126,7 @@ export class BulkLane implements Lane {
     return false;
   }
 
+  /** Gives each waiting frame its parcels, in order. After the lane has closed, a frame without them gets undefined. */
   private match(): void {
     while (this.claims.length > 0) {
       const { listed, claimant } = this.claims[0]!;

@@ -1,4 +1,7 @@
-// Moves the records of a message out of its frame into parcels, which travel on a bulk lane, and puts them back at the receiver.
+// Calls between two processes travel as frames on a gRPC stream. Large records bypass it on a second connection, the bulk
+// lane, as parcels: one run of bytes for each partition. This file moves the records of a message out of its frame into
+// parcels, and puts them back at the receiver. A parcel that is passed on goes from a gateway's lane to a client's socket
+// without being read into memory.
 import { FileRange, type Piece } from "@moldau/base";
 import {
   type AppendPartition,
@@ -72,6 +75,7 @@ const fields = new Map<unknown, RecordsField<unknown>>([
 
 type WithPartitions = { partitions: unknown[] };
 
+/** Wraps a frame that has no parcels. */
 export function alone(frame: Outgoing): Packed {
   return { frame, beside: undefined, length: frame.length };
 }

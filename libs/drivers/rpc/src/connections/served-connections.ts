@@ -73,8 +73,8 @@ export class ServedConnections {
       const { bytesWritten } = socket;
       const isQuiet = !connection.heard || bytesWritten === connection.sentBytes;
       connection.sentBytes = bytesWritten;
-      if (session?.closed === false && (pings === "all" || (pings === "quiet" && isQuiet)))
-        session.ping(() => undefined);
+      const isPingDue = pings === "all" || (pings === "quiet" && isQuiet);
+      if (session?.closed === false && isPingDue) session.ping(() => undefined);
     }
   }
 }

@@ -16,7 +16,7 @@ const NO_CLIENTS_MS = 5_000;
 export interface Sorted {
   /** Another process of the cluster, in plaintext. */
   peer(socket: Socket): void;
-  /** The bulk lane of such a process. */
+  /** The bulk lane of such a process, a second connection that carries large record batches. */
   bulk?: ((socket: Socket) => void) | undefined;
   /** Another process of the cluster, before its TLS handshake. Without this handler, every TLS connection is a client's. */
   securePeer?: ((socket: Socket) => void) | undefined;
@@ -25,33 +25,34 @@ export interface Sorted {
 }
 
 /**
- * Finds out by its first bytes who has connected. A process of the cluster names its protocol in the first message of TLS (ALPN), which
- * clients of Kafka do not. What was read is in the socket's buffer again.
+ * Passes an accepted connection to the right handler, so that one port can serve both the cluster's processes and Kafka
+ * clients. The first bytes decide. With TLS, a process of the cluster names its protocol in the first message (ALPN), which
+ * Kafka clients do not. The bytes that were read are put back into the socket's buffer.
  */
 export function sortConnection(socket: Socket, { peer, bulk, securePeer, client }: Sorted): void {
-  let read: Buffer | undefined;
+  let firstBytes: Buffer | undefined;
   const decide = (): void => {
     clearTimeout(timer);
     socket.off("data", take).off("close", gone);
     socket.pause();
     const pass = receiver();
     if (pass === undefined) return void socket.destroy();
-    if (read !== undefined) socket.unshift(read);
+    if (firstBytes !== undefined) socket.unshift(firstBytes);
     pass(socket);
   };
   const receiver = (): ((socket: Socket) => void) | undefined => {
-    if (read?.[0] === PREFACE) return read.toString("latin1", 0, PROXY.length) === PROXY ? client : peer;
-    if (read?.[0] === BULK_MARK && bulk !== undefined) return bulk;
-    if (read?.[0] !== TLS_RECORD || securePeer === undefined) return client;
+    if (firstBytes?.[0] === PREFACE) return firstBytes.toString("latin1", 0, PROXY.length) === PROXY ? client : peer;
+    if (firstBytes?.[0] === BULK_MARK && bulk !== undefined) return bulk;
+    if (firstBytes?.[0] !== TLS_RECORD || securePeer === undefined) return client;
     if (client === undefined) return securePeer;
-    const offered = protocolsOffered(read);
+    const offered = protocolsOffered(firstBytes);
     return SERVED_PROTOCOLS.some((protocol) => offered.includes(protocol)) ? securePeer : client;
   };
   const take = (bytes: Buffer): void => {
-    read = read === undefined ? bytes : Buffer.concat([read, bytes]);
-    if (client !== undefined && read[0] === PREFACE && read.length < PROXY.length) return;
-    const isUnclear = securePeer !== undefined && client !== undefined && read[0] === TLS_RECORD;
-    if (isUnclear && protocolsOffered(read) === "more") return;
+    firstBytes = firstBytes === undefined ? bytes : Buffer.concat([firstBytes, bytes]);
+    if (client !== undefined && firstBytes[0] === PREFACE && firstBytes.length < PROXY.length) return;
+    const isUnclear = securePeer !== undefined && client !== undefined && firstBytes[0] === TLS_RECORD;
+    if (isUnclear && protocolsOffered(firstBytes) === "more") return;
     decide();
   };
   const gone = (): void => clearTimeout(timer);

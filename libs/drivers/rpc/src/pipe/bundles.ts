@@ -1,3 +1,6 @@
+// A pipe is one long-lived gRPC stream that carries all calls to a service as frames. A bundle is a frame that contains
+// several others. A caller may allow its frame to linger: to wait some milliseconds for more frames, as with a producer's
+// `linger.ms`.
 import { timerMs } from "@moldau/base";
 import { bundleAround, FrameKind, type Outgoing } from "@moldau/contracts";
 import { CoalescedWrite } from "@moldau/net";
@@ -13,7 +16,7 @@ const LINGERING_BYTES_MAX = 4 * 1024;
 /** This is below LARGE_BYTES, because the frames of a bundle share its memory, which therefore must not be pooled. Unit: bytes. */
 const BUNDLE_BYTES_MAX = 24 * 1024;
 /** Tag and length of a frame in a bundle. */
-const AROUND_BYTES = 3;
+const FRAME_OVERHEAD_BYTES = 3;
 /** A bundle with this many frames is sent without lingering, because more would save little. */
 const LINGERING_MAX = 32;
 
@@ -28,6 +31,7 @@ export class Bundler {
   /** The size limit of a bundle. It is 0 until the peer has said that it understands bundles. */
   private bytesMax = 0;
   private frames: Outgoing[] = [];
+  /** The `copied` callbacks of the waiting frames. They are called when the stream no longer reads the frames' memory. */
   private callbacks: (() => void)[] = [];
   private bytes = 0;
   private readonly writes = new CoalescedWrite(clock, () => this.flush());
@@ -37,15 +41,15 @@ export class Bundler {
 
   /** `peerFrameBytesMax`: the longest frame that the peer accepts. */
   enable(peerFrameBytesMax: number): void {
-    this.bytesMax = Math.min(BUNDLE_BYTES_MAX, peerFrameBytesMax - AROUND_BYTES);
+    this.bytesMax = Math.min(BUNDLE_BYTES_MAX, peerFrameBytesMax - FRAME_OVERHEAD_BYTES);
   }
 
   readonly send: PipeTransport["send"] = (frame, copied, lingerMs = 0) => {
     const isAlone = frame.length > Math.min(FRAME_BYTES_MAX, this.bytesMax);
-    if (isAlone || this.bytes + frame.length + AROUND_BYTES > this.bytesMax) this.flush();
+    if (isAlone || this.bytes + frame.length + FRAME_OVERHEAD_BYTES > this.bytesMax) this.flush();
     if (isAlone) return this.write(frame, copied);
     this.frames.push(frame);
-    this.bytes += frame.length + AROUND_BYTES;
+    this.bytes += frame.length + FRAME_OVERHEAD_BYTES;
     if (copied !== undefined) this.callbacks.push(copied);
     if (this.writes.isDue) return;
     if (lingerMs === 0 || frame.length > LINGERING_BYTES_MAX || this.frames.length >= LINGERING_MAX)

@@ -1,3 +1,7 @@
+// Patches private parts of grpc-js, so that large messages use pooled memory and reach their receiver without detours. This
+// matters for pipes: the long-lived gRPC streams that carry all calls between two processes. Each patch first checks that the
+// internals look as expected, and throws if an upgrade has changed them.
+// A gRPC message begins with a header of five bytes: a flag for compression, and the length.
 import type { ClientDuplexStream, ServerDuplexStream } from "@grpc/grpc-js";
 import { StreamDecoder } from "@grpc/grpc-js/build/src/stream-decoder";
 import { BufferPool } from "@moldau/base";
@@ -9,6 +13,8 @@ import { HEAD_BYTES, LARGE_BYTES, MessageAssembler, messageBuffer } from "./mess
 const IDLE_BYTES = 16 * 1024 * 1024;
 /** Ticks after which half of the idle memory is released: about ten seconds. */
 const SHRINK_TICKS = 40;
+/** The first byte of a gRPC message that is not compressed. */
+const NOT_COMPRESSED = 0;
 
 /**
  * The memory of large messages between processes. grpc-js allocates a new buffer for each, and a fresh buffer of a megabyte costs
@@ -18,8 +24,9 @@ const SHRINK_TICKS = 40;
 export const messageMemory = new BufferPool(IDLE_BYTES);
 
 /**
- * The pipes for records that a gateway passes on from a bulk lane to its clients. Linux grants a user 64 pipes of that size
- * (fs.pipe-user-pages-soft). While slow clients hold all of these, the records of others go through memory.
+ * Pipes of the operating system, not gRPC streams. A gateway uses them to pass records from a broker's connection to a client's
+ * without copying. Linux grants a user 64 pipes of the size that is needed (fs.pipe-user-pages-soft). While slow clients hold all
+ * of this pool, the records of others go through memory.
  */
 export const kernelPipes = new KernelPipes(24);
 
@@ -59,14 +66,17 @@ function changed(what: string): Error {
 /** Puts together all messages that this process receives in pooled memory. */
 export function poolReceived(): void {
   const prototype = StreamDecoder.prototype as unknown as DecoderInternals;
-  const probe = new StreamDecoder(7) as unknown as Partial<DecoderInternals>;
-  if (typeof prototype.write !== "function" || probe.maxReadMessageLength !== 7) throw changed("receives messages");
+  // Any limit will do. The probe only shows whether the decoder still keeps it in `maxReadMessageLength`.
+  const probeLimit = 7;
+  const probe = new StreamDecoder(probeLimit) as unknown as Partial<DecoderInternals>;
+  if (typeof prototype.write !== "function" || probe.maxReadMessageLength !== probeLimit)
+    throw changed("receives messages");
   prototype.write = function (this: DecoderInternals, piece) {
     this.assembler ??= new MessageAssembler(this.maxReadMessageLength, messageMemory);
     const messages = this.assembler.push(piece);
     let delivered = 0;
     // A compressed message needs grpc-js, and later ones must not overtake it.
-    while (this.receiver !== undefined && messages[delivered]?.[0] === 0)
+    while (this.receiver !== undefined && messages[delivered]?.[0] === NOT_COMPRESSED)
       deliver(this.receiver, messages[delivered++]!);
     if (delivered === messages.length) return NO_MESSAGES;
     this.receiver = undefined;
@@ -129,7 +139,7 @@ export function poolSent(
   const outputs = new WeakMap<Outgoing, Buffer>();
   internals.serializeMessage = (message) => {
     const output = messageBuffer(messageMemory, HEAD_BYTES + message.byteLength);
-    output[0] = 0;
+    output[0] = NOT_COMPRESSED;
     output.writeUInt32BE(message.byteLength, 1);
     message.copy(output, HEAD_BYTES);
     if (output.length >= LARGE_BYTES) outputs.set(message, output);

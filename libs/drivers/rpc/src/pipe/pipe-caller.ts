@@ -1,3 +1,10 @@
+// A pipe is one long-lived gRPC stream that carries all unary calls to one service of a peer. Requests and replies are frames,
+// matched by a correlation id. pipe-responder.ts is the other end.
+// Both directions have flow control. The peer's HELLO frame states a window: how many bytes of requests of one method may be
+// unanswered. Further calls wait in that method's queue. The peer in turn sends replies only while it has credit, which this
+// end returns in CREDIT frames.
+// Large record data may travel beside its frame, as parcels on a separate connection (the bulk lane). A reply is complete when
+// its frame and its parcels have arrived.
 import { backoffMs, InFlightMap, offAbort, onAbort, timerMs } from "@moldau/base";
 import { codecs, FrameKind, type Frame, type Outgoing } from "@moldau/contracts";
 import type { ReceivedParcel } from "@moldau/net";
@@ -55,6 +62,7 @@ interface Call {
   method: Method;
   /** The request's frame while it is queued; undefined once it is sent. */
   frame: Packed | undefined;
+  /** The bytes that the request counts against its method's window. */
   cost: number;
   resolve(reply: unknown): void;
   reject(error: Error): void;
@@ -106,8 +114,8 @@ export class PipeCaller {
   private takenBytes = 0;
   private retries = 0;
   /** Ticks since something arrived, and since something was sent. */
-  private heardTicks = 0;
-  private sentTicks = 0;
+  private ticksSinceHeard = 0;
+  private ticksSinceSent = 0;
   private peerState: PeerState | undefined;
   private readonly windowBytes: number;
   private readonly queueBytesMax: number;
@@ -193,14 +201,15 @@ export class PipeCaller {
       const nowMs = performance.now();
       for (const call of this.sent.values()) if (!call.settled && nowMs >= call.expiresMs) this.expire(call);
     }
-    this.heardTicks++;
-    this.sentTicks++;
+    this.ticksSinceHeard++;
+    this.ticksSinceSent++;
     const { pingTicks = CONTROLLER_PING_TICKS } = this.options;
-    const overdueTicks = this.heardTicks - silentTicksOf(pingTicks);
-    const isUnheard = arrived === "data" && this.sentTicks >= pingTicks;
-    if (isUnheard || (overdueTicks >= 0 && overdueTicks % pingTicks === 0)) this.sendFrame(state.transport, pingFrame);
-    if (overdueTicks >= 0) this.tell("silent");
-    if (this.heardTicks < (this.options.failAfterTicks ?? Infinity) || state.silent) return;
+    const overdueTicks = this.ticksSinceHeard - silentTicksOf(pingTicks);
+    const isPingDueDuringResponse = arrived === "data" && this.ticksSinceSent >= pingTicks;
+    const isPingDueAfterSilence = overdueTicks >= 0 && overdueTicks % pingTicks === 0;
+    if (isPingDueDuringResponse || isPingDueAfterSilence) this.sendFrame(state.transport, pingFrame);
+    if (overdueTicks >= 0) this.reportState("silent");
+    if (this.ticksSinceHeard < (this.options.failAfterTicks ?? Infinity) || state.silent) return;
     state.silent = true;
     for (const call of this.sent.values()) this.giveUp(call, this.unavailable(this.silence(), true));
     for (const flow of this.flows.values()) {
@@ -215,7 +224,7 @@ export class PipeCaller {
     this.state = { at: "closed" };
     if (state.at === "pausing" || state.at === "connecting") clearTimeout(state.timer);
     if (state.at === "connecting" || state.at === "open") state.transport.close();
-    this.tell("gone");
+    this.reportState("gone");
     this.rejectAll(reason);
     if ("transport" in state) state.transport.bulk?.close();
   }
@@ -243,7 +252,7 @@ export class PipeCaller {
 
   private broken(reason: string): void {
     const state = this.state;
-    this.tell("gone");
+    this.reportState("gone");
     if (state.at === "connecting") {
       clearTimeout(state.timer);
       const pauseMs = backoffMs(BACKOFF, this.retries++, Math.random());
@@ -278,10 +287,10 @@ export class PipeCaller {
   }
 
   private heard(): void {
-    this.heardTicks = 0;
+    this.ticksSinceHeard = 0;
     if (this.state.at !== "open") return;
     this.state.silent = false;
-    this.tell("connected");
+    this.reportState("connected");
   }
 
   private receive(transport: PipeTransport, bytes: Uint8Array, isBundled = false): void {
@@ -320,7 +329,7 @@ export class PipeCaller {
       clearTimeout(this.state.timer);
       this.state = { at: "open", transport: this.state.transport, silent: false };
       this.retries = 0;
-      this.tell("connected");
+      this.reportState("connected");
     }
     for (const flow of this.flows.values()) this.drain(flow);
   }
@@ -345,7 +354,7 @@ export class PipeCaller {
       if (call.flow.queue.length > 0) this.drain(call.flow);
       if (this.settle(call)) this.complete(call, frame, parcels);
     }
-    if (this.isCurrent(transport)) this.took(receivedCost(bytes, frame));
+    if (this.isCurrent(transport)) this.returnCredit(receivedCost(bytes, frame));
   }
 
   private complete(call: Call, frame: Frame, parcels: readonly ReceivedParcel[] | undefined): void {
@@ -368,7 +377,7 @@ export class PipeCaller {
   }
 
   /** Returns credit in quarters of the window: rarely, but before the peer has to wait. */
-  private took(bytes: number): void {
+  private returnCredit(bytes: number): void {
     this.takenBytes += bytes;
     if (this.takenBytes < this.windowBytes / 4 || this.state.at !== "open") return;
     this.sendFrame(this.state.transport, controlFrame(FrameKind.FRAME_KIND_CREDIT, { creditBytes: this.takenBytes }));
@@ -400,18 +409,18 @@ export class PipeCaller {
   }
 
   private sendFrame(transport: PipeTransport, frame: Outgoing, lingerMs?: number): void {
-    this.sentTicks = 0;
+    this.ticksSinceSent = 0;
     transport.send(frame, undefined, lingerMs);
   }
 
-  private tell(state: PeerState): void {
+  private reportState(state: PeerState): void {
     if (this.peerState === state) return;
     this.peerState = state;
     this.options.onState?.(state);
   }
 
   private silence(): string {
-    return `has been silent for ${(this.heardTicks * TICK_MS) / 1000} s`;
+    return `has been silent for ${(this.ticksSinceHeard * TICK_MS) / 1000} s`;
   }
 
   private expire(call: Call): void {
@@ -473,6 +482,7 @@ function lend(
   else call.context.lend?.(giveBack);
 }
 
+/** Whether the caller only forwards the reply's records to a socket, so that they need not be read into memory. */
 function passesOn({ acceptsFileRanges, lend }: CallContext): boolean {
   return acceptsFileRanges === true && lend !== undefined;
 }

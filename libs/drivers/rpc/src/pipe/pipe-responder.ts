@@ -1,3 +1,9 @@
+// A pipe is one long-lived gRPC stream that carries all unary calls of a peer to one service. Requests and replies are frames,
+// matched by a correlation id. pipe-caller.ts is the other end.
+// Both directions have flow control. This end's HELLO frame states a window: how many bytes of requests of one method may be
+// unanswered. A caller that exceeds it is disconnected. Replies are sent only while the caller has granted credit for them.
+// Large record data may travel beside its frame, as parcels on a separate connection (the bulk lane). An implementation may
+// lend pooled memory to its reply (`Lent`). That memory is given back when stream and lane have copied it.
 import { type CallGuard, CallRefused, REFUSED } from "@moldau/node-access";
 import { CONTROLLER_PING_TICKS, silentTicksOf } from "../connections/liveness";
 import { InFlightMap, InFlightSet, Lent, type NodeId } from "@moldau/base";
@@ -36,7 +42,7 @@ export interface PipeResponderOptions {
 }
 
 /** A request in progress, and the context that its implementation gets. */
-class Answering extends Lent implements CallContext {
+class ActiveCall extends Lent implements CallContext {
   readonly id: number;
   readonly traceparent: string;
   readonly deadlineMs: number;
@@ -81,6 +87,7 @@ class Answering extends Lent implements CallContext {
   }
 }
 
+/** The state of one method. `bytes` is the size of its unanswered requests. */
 interface Flow {
   bytes: number;
   /** Why a request is rejected, if those of this method are checked one by one. */
@@ -98,9 +105,10 @@ interface Reply {
 export class PipeResponder {
   private readonly methods: ReadonlyMap<string, Method>;
   private readonly flows = new Map<string, Flow>();
-  private readonly answering = new InFlightMap<number, Answering>();
+  private readonly activeCalls = new InFlightMap<number, ActiveCall>();
   /** Requests that wait, in order: for their parcels, for their turn, or because too many replies are waiting. */
-  private held: Answering[] = [];
+  private held: ActiveCall[] = [];
+  /** Limits the requests that are started at a time, so that their replies leave before the next ones are handled. */
   private readonly allowance = new TurnAllowance(() => this.startHeld(false));
   private replies: Reply[] = [];
   /** The memory of replies that the stream has not copied yet. */
@@ -108,8 +116,8 @@ export class PipeResponder {
   private replyBytes = 0;
   private creditBytes = 0;
   private pongWaits = false;
-  private draining: (() => void) | undefined;
-  private over = false;
+  private onDrained: (() => void) | undefined;
+  private hasEnded = false;
   private quietTicks = 0;
   private readonly windowBytes: number;
 
@@ -123,7 +131,7 @@ export class PipeResponder {
 
   /** Handles a frame of the caller. A violation of the protocol ends the stream. */
   receive(bytes: Uint8Array, isBundled = false): void {
-    if (this.over) return;
+    if (this.hasEnded) return;
     this.quietTicks = 0;
     let frame: Frame;
     try {
@@ -139,7 +147,7 @@ export class PipeResponder {
         this.flush();
         return;
       case FrameKind.FRAME_KIND_CANCEL:
-        this.answering.get(frame.correlationId)?.cancel();
+        this.activeCalls.get(frame.correlationId)?.cancel();
         return;
       case FrameKind.FRAME_KIND_REQUEST:
         this.admit(frame, receivedCost(bytes, frame));
@@ -177,24 +185,24 @@ export class PipeResponder {
 
   /** Handles the end of the stream, and cancels the calls in progress, which need no response. */
   closed(): void {
-    if (this.over) return;
-    this.over = true;
+    if (this.hasEnded) return;
+    this.hasEnded = true;
     this.held = [];
     this.options.transport.bulk?.close();
     for (const { lent } of this.replies.splice(0)) lent?.giveBack();
     // Stream and bulk lane will not send these bytes any more.
     for (const lent of this.uncopied.values()) lent.giveBack();
     this.uncopied.clear();
-    for (const call of this.answering.values()) call.cancel();
-    this.answering.clear();
-    this.draining?.();
+    for (const call of this.activeCalls.values()) call.cancel();
+    this.activeCalls.clear();
+    this.onDrained?.();
   }
 
   /** Tells the caller to send no further request; resolves when those in progress are answered. */
   drain(): Promise<void> {
     this.hello(0);
     return new Promise((resolve) => {
-      this.draining = resolve;
+      this.onDrained = resolve;
       this.checkDrained();
     });
   }
@@ -213,15 +221,15 @@ export class PipeResponder {
       }
       this.flows.set(frame.method, (flow = { bytes: 0, refuses: guard?.requestCheck(frame.method) }));
     }
-    if (flow.bytes >= this.windowBytes || this.answering.has(frame.correlationId)) {
+    if (flow.bytes >= this.windowBytes || this.activeCalls.has(frame.correlationId)) {
       this.end();
       return;
     }
     flow.bytes += cost;
     const { transport, callerNodeId } = this.options;
     const method = this.methods.get(frame.method)!;
-    const call = new Answering(frame, method, flow, cost, laneOf(transport, frame), callerNodeId);
-    this.answering.set(call.id, call);
+    const call = new ActiveCall(frame, method, flow, cost, laneOf(transport, frame), callerNodeId);
+    this.activeCalls.set(call.id, call);
     if (frame.parcels.length > 0 || this.held.length > 0 || !this.mayStart) return this.hold(call);
     call.parcels = NO_PARCELS;
     this.start(call);
@@ -231,7 +239,7 @@ export class PipeResponder {
     return this.replyBytes <= this.windowBytes && !this.allowance.isUsedUp;
   }
 
-  private hold(call: Answering): void {
+  private hold(call: ActiveCall): void {
     this.held.push(call);
     claimParcels(this.options.transport, call.frame, (parcels) => {
       if (parcels === undefined) return this.end();
@@ -250,7 +258,7 @@ export class PipeResponder {
     }
   }
 
-  private start(call: Answering): void {
+  private start(call: ActiveCall): void {
     this.allowance.use(call.cost);
     let outcome: Promise<unknown>;
     try {
@@ -268,17 +276,21 @@ export class PipeResponder {
   }
 
   /** Responds with `result`, or with `failure` if that is defined. */
-  private finish(call: Answering, result: unknown, failure: string | undefined): void {
-    if (this.over) {
+  private finish(call: ActiveCall, result: unknown, failure: string | undefined): void {
+    if (this.hasEnded) {
       call.giveBack();
       return;
     }
-    this.answering.delete(call.id);
+    this.activeCalls.delete(call.id);
     call.flow.bytes -= call.cost;
     let reply: Packed;
     try {
       if (call.cancelled) reply = this.error(call.id, "cancelled");
-      else reply = this.fitting(call, failure === undefined ? this.answer(call, result) : this.error(call.id, failure));
+      else
+        reply = this.withinFrameLimit(
+          call,
+          failure === undefined ? this.answer(call, result) : this.error(call.id, failure),
+        );
     } catch (error) {
       reply = this.error(call.id, `reply to ${call.method.key} could not be encoded: ${describe(error)}`);
     }
@@ -287,14 +299,14 @@ export class PipeResponder {
   }
 
   /** The reply, or an error if it is longer than the caller accepts. */
-  private fitting(call: Answering, reply: Packed): Packed {
+  private withinFrameLimit(call: ActiveCall, reply: Packed): Packed {
     const { callerFrameBytesMax = FRAME_BYTES_MAX } = this.options;
     if (reply.length <= callerFrameBytesMax) return reply;
     const limit = `the caller accepts at most ${callerFrameBytesMax} (its socket.request.max.bytes or fetch.max.bytes)`;
     return this.error(call.id, `the reply to ${call.method.key} has ${reply.length} bytes: ${limit}`);
   }
 
-  private answer(call: Answering, reply: unknown): Packed {
+  private answer(call: ActiveCall, reply: unknown): Packed {
     const head = headOf(FrameKind.FRAME_KIND_REPLY, call.id);
     head.passesOn = call.frame.passesOn;
     return pack(head, call.method.reply, reply, call.lane);
@@ -344,16 +356,16 @@ export class PipeResponder {
   }
 
   private checkDrained(): void {
-    if (this.draining !== undefined && this.answering.size === 0 && this.replies.length === 0) this.draining();
+    if (this.onDrained !== undefined && this.activeCalls.size === 0 && this.replies.length === 0) this.onDrained();
   }
 
   private hello(windowBytes: number): void {
-    if (this.over) return;
+    if (this.hasEnded) return;
     this.options.transport.send(controlFrame(FrameKind.FRAME_KIND_HELLO, { creditBytes: windowBytes }));
   }
 
   private end(): void {
-    if (this.over) return;
+    if (this.hasEnded) return;
     this.closed();
     this.options.transport.close();
   }

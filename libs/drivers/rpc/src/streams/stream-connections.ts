@@ -1,3 +1,5 @@
+// A replication stream is a connection between a follower and a leader, on which both exchange length-prefixed messages
+// outside of gRPC. The follower opens it, and names itself in its first bytes (the preface). An empty message is a keep-alive.
 import type { Socket } from "node:net";
 import type { NodeId } from "@moldau/base";
 import { MessageSocket } from "@moldau/net";
@@ -98,7 +100,8 @@ class StreamConnection implements StreamSender {
     this.reads = socket.reads;
     const silentMs = this.silentTicks * TICK_MS;
     if (silentMs >= this.silenceMs) return this.close(`nothing arrived for ${silentMs} ms`);
-    if (isPingDue && !this.hasSent && !(this.awaitsLeader && socket.reads === 0)) socket.send([]);
+    const maySend = !this.awaitsLeader || socket.reads > 0;
+    if (isPingDue && !this.hasSent && maySend) socket.send([]);
     this.hasSent = false;
   }
 }

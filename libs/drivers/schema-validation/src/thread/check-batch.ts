@@ -1,3 +1,6 @@
+// Validates the keys and values of a produced batch against the schemas of the registry. It runs in a worker thread. An
+// invalid record leads to a refusal of the whole batch. If the topic has a dead-letter topic, the findings also contain a
+// diversion, with which the invalid records can be written there instead.
 import { KafkaError } from "@moldau/base";
 import { CompressionError, decompress, refusalOf } from "@moldau/compression";
 import { CorruptBatchError, cursorOf, isTransactional, type RecordCursor } from "@moldau/record-batch";
@@ -49,6 +52,7 @@ function checkRecords(records: RecordCursor, batch: BatchToCheck, schemas: Known
   };
 }
 
+/** Returns what is wrong with the record's key or value, or undefined if both are valid. */
 function problemOf(record: RecordCursor, checkers: readonly PartChecker[]): string | undefined {
   const headers = record.headers().map(({ key, value }) => ({ name: key, value }));
   for (const checker of checkers) {

@@ -8,6 +8,7 @@ import type { KnownSchemas } from "./known-schemas";
 export class PartChecker {
   /** Whether a newer state of the registry could change a result. */
   missesSchema = false;
+  /** Whether this registry does not cover the topic: it lacks a subject, or an id that would determine the subject. */
   missesSubject = false;
   /** The versions with each id, by subject. A batch rarely has more than one id. */
   readonly #versions = new Map<number | string, Map<string, RegisteredSchema>>();
@@ -28,6 +29,7 @@ export class PartChecker {
       schemaId = frame.schemaId;
       const versions = this.#versionsWith(schemaId);
       let recordName: string | undefined;
+      // The other strategies derive the subject from the record type's name. Any version with this id can tell that name.
       if (strategy !== "topic") {
         const [any] = versions.values();
         this.missesSubject ||= any === undefined;
@@ -74,6 +76,7 @@ export class PartChecker {
     return subject;
   }
 
+  /** Describes a problem that a newer state of the registry could resolve, and records that there was one. */
   #miss(schemaId: SchemaId, fault: string): string {
     this.missesSchema = true;
     return `${this.#sentence("names", schemaId)}, which ${fault.slice(0, 1000)}`;

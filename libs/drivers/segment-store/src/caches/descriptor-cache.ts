@@ -51,7 +51,10 @@ export class DescriptorCache {
     return file;
   }
 
-  /** Keeps an acquired file open until the returned function is called. Returns undefined if too many files are lent already. */
+  /**
+   * Keeps an acquired file open until the returned function is called, so that a response can be sent straight from it.
+   * Returns undefined if too many files are lent already.
+   */
   lend(file: OpenFile): (() => void) | undefined {
     if (this.#lent >= LENT_MAX) return undefined;
     this.#lent += 1;

@@ -93,6 +93,7 @@ export class TailCache {
     this.#bytes -= oldest.bytes.length;
     if (!oldest.dropped) oldest.owner.dropOldest(oldest);
     this.release(oldest.block);
+    // The dropped entries are removed from the array only when they are many, and more than half of it.
     if (this.#first > 1024 && this.#first * 2 > this.#queue.length) {
       this.#queue = this.#queue.slice(this.#first);
       this.#first = 0;
@@ -177,6 +178,7 @@ export class TailOfLog {
         blocks.push(entry.block);
       }
       const before = chunks.at(-1);
+      // Batches that are adjacent in a block become one chunk.
       if (
         before &&
         before.buffer === entry.bytes.buffer &&

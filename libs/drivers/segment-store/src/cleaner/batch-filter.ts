@@ -1,4 +1,7 @@
 // Decides what compaction keeps of each batch. A marker is the control record that commits or aborts a transaction.
+// A round is one compaction of a log. It first collects the newest offset of each key (`collectKeys`), and then filters the
+// batches (`filterBatch`). `whenDone(result, next)` calls `next` at once, unless the result is a promise, as it is for a batch
+// that is decompressed in a worker.
 import {
   emptiedBatch,
   hasDeleteHorizon,
@@ -82,6 +85,7 @@ export function filterBatch(
 
   const ended = control ? transactions.onControl(header, controlKindOf(bytes, at, header)) : undefined;
   const aborted = ended?.keep;
+  // This is true for the data of an aborted transaction, and for a marker whose transaction has no records left.
   const mayGo = ended ? ended.mayGo : transactions.onData(header);
   const isExpired = horizonMs !== undefined && horizonMs <= nowMs && mayPurge({ lastOffset, horizonMs }, context);
   const dropsAllRecords = mayGo && (!control || isExpired);
@@ -94,6 +98,7 @@ export function filterBatch(
     const stays = new Uint8Array(header.recordCount);
     let recordsKept = 0;
     let hasTombstones = false;
+    // This marks the records that stay. It always returns true, which continues the iteration.
     const filterRecord = (): boolean => {
       const { offset, keyLength, valueLength } = records;
       const isTombstone = valueLength < 0;
@@ -112,7 +117,8 @@ export function filterBatch(
     };
     return whenDone(context.opener.each(records, filterRecord), () => {
       if (recordsKept === 0) return keepsEmptyBatch ? emptied(header, aborted) : { ...NOTHING, aborted };
-      const needsHorizon = horizonMs === undefined && (hasTombstones || (control && mayGo));
+      const isObsoleteMarker = control && mayGo;
+      const needsHorizon = horizonMs === undefined && (hasTombstones || isObsoleteMarker);
       if (recordsKept === header.recordCount && !needsHorizon) return { kept: "asItIs", recordsKept, aborted };
       const horizon = needsHorizon ? nowMs + context.deleteRetentionMs : undefined;
       const rewritten = context.opener.batches.rewrite(records, stays, horizon);
@@ -133,7 +139,7 @@ export function collectKeys(
   { keys, transactions, opener }: Pick<FilterContext, "keys" | "transactions" | "opener">,
 ): boolean | Promise<boolean> {
   const lastOffset = header.baseOffset + header.lastOffsetDelta;
-  const ended = (fits: boolean): boolean => {
+  const finishBatch = (fits: boolean): boolean => {
     if (fits && lastOffset >= from) keys.latestOffset = lastOffset;
     return fits;
   };
@@ -147,10 +153,10 @@ export function collectKeys(
         keys.put(records.bytes, records.keyStart, keyLength, offset);
         return true;
       };
-      return whenDone(opener.each(records, collect), ended);
+      return whenDone(opener.each(records, collect), finishBatch);
     });
   }
-  return ended(true);
+  return finishBatch(true);
 }
 
 function mayPurge(batch: { lastOffset: number; horizonMs: number }, context: FilterContext): boolean {

@@ -66,6 +66,7 @@ export class CleanedSegment {
     if (!this.#collector.add(header)) {
       throw new CorruptBatchError(`the batch at offset ${header.baseOffset} does not follow the previous batch`);
     }
+    // Batches that are adjacent in memory are joined, so that the write has fewer parts.
     const before = this.#parts.at(-1);
     const isNeighbour =
       before?.buffer === bytes.buffer &&

@@ -25,16 +25,17 @@ export async function readChunks(
       const left = range.to - position;
       const wanted = Math.min(buffer.length, left);
       const length = await disk.read(file.descriptor, buffer.subarray(0, wanted), position);
-      const whole = wholeBatches(buffer, length);
-      if (whole === 0) {
+      const wholeBytes = wholeBatches(buffer, length);
+      if (wholeBytes === 0) {
+        // Either the next batch is larger than the buffer, which then grows, or the file is damaged.
         const sizeBytes = length < HEADER_BYTES ? undefined : batchSizeAt(buffer, 0);
         if (sizeBytes === undefined || sizeBytes > left || length < wanted) throw corruptAt(segment, position);
         buffers.give(buffer);
         buffer = buffers.take(sizeBytes);
         continue;
       }
-      if (!(await visit(buffer.subarray(0, whole), position))) return;
-      position += whole;
+      if (!(await visit(buffer.subarray(0, wholeBytes), position))) return;
+      position += wholeBytes;
     }
   } finally {
     buffers.give(buffer);
@@ -42,6 +43,7 @@ export async function readChunks(
   }
 }
 
+/** Returns the size in bytes of the complete batches at the start of the buffer. */
 function wholeBatches(bytes: Uint8Array, length: number): number {
   let at = 0;
   while (length - at >= HEADER_BYTES) {

@@ -52,7 +52,8 @@ export class BatchSequence {
     const next = { from, to: lastOffset(header) + 1, position, endPosition: position + sizeBytes, epoch };
     const pending = this.#pending;
     if (pending && from < pending.to) {
-      // One of the two has a wrong base offset. If both follow a gap, it is not known which.
+      // The two batches overlap, so one has a wrong base offset. The pending one is right if it continues the log. Otherwise
+      // the new one is right if it begins where the pending one should have ended. If neither applies, both are dropped.
       if (pending.from === this.#nextOffset) return;
       this.#pending = from === this.#nextOffset + pending.to - pending.from ? next : undefined;
       return;
@@ -67,6 +68,7 @@ export class BatchSequence {
     return this.#damage;
   }
 
+  /** Accepts the pending batch, unless its epoch is corrupt. */
   #settle(next: Batch | undefined): void {
     const batch = this.#pending;
     if (!batch || this.#hasWrongEpoch(batch, next)) return;
@@ -82,11 +84,13 @@ export class BatchSequence {
     if (batch.epoch === known || batch.epoch === -1) return false;
     if (known !== undefined)
       return [previous, next].every((each) => !each || each.epoch === (epochAt(each.from) ?? each.epoch));
+    // Without an entry in the epoch file, the epoch must lie between those of the neighbors.
     const least = previous?.epoch ?? 0;
     const most = next?.epoch ?? Infinity;
     return least <= most && (batch.epoch < least || batch.epoch > most);
   }
 
+  /** Records damage if bytes lie between the accepted batch and the next one, or if the missing offsets are known to be damaged. */
   #noteGap(next: Pick<Batch, "from" | "position">): void {
     const position = this.#accepted?.endPosition ?? 0;
     if (position === next.position && this.#nextOffset === next.from) return;

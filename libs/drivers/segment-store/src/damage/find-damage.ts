@@ -29,7 +29,10 @@ export async function findDamage(
   return sequence.finish();
 }
 
-/** The position of the first intact batch after the invalid one at byte `from`; `to` if there is none. */
+/**
+ * Returns the position of the first intact batch after the invalid one at byte `from`, or `to` if there is none. It searches
+ * for the magic byte of a batch header, and accepts a candidate whose offsets `admits` allows and whose CRC matches.
+ */
 export async function findNextBatch(
   environment: Environment,
   { descriptor }: OpenFile,

@@ -21,6 +21,7 @@ export class IndexWalk {
     return this.#isWrong || (this.segment.isClosed && !isSealed);
   }
 
+  /** Takes the next batch, and checks the index entries that point at or before it. */
   add(header: BatchHeader, position: number): void {
     const { offset, time } = this.indexes;
     const { baseOffset, sizeBytes } = header;

@@ -62,7 +62,7 @@ export const NO_INVENTORY: Inventory = { segments: [], damaged: [] };
 /** Ends a write of the inventory that would wait for space, because retention needs that write before it can free any. */
 export class NoSpaceForInventory extends Error {}
 
-/** The inventory of segments that are synced below `recoveryPoint`. */
+/** Builds a log's inventory. It lists the closed segments that end at or below `recoveryPoint`, and so are synced. */
 export function inventoryOf(all: readonly Segment[], recoveryPoint: number, marks: InventoryMarks): Inventory {
   const segments = all.flatMap(({ baseOffset: from, sizeBytes, transactions }, i) => {
     const to = all[i + 1]?.baseOffset ?? Infinity;

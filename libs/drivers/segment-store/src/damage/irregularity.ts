@@ -2,8 +2,15 @@ import { baseOffsetAt, batchSizeAt, crc32c, Layout, readInt32 } from "@moldau/re
 import type { LeaderEpochs } from "../files/leader-epochs";
 import type { ReadResult } from "../segment/read-result";
 
-/** A reason to check a segment before a read returns. Compaction explains a `gap`, and an unusual history may explain `disorder`. */
+/**
+ * What a read has noticed about a segment, which must then be checked for damage before the read returns.
+ * - `gap`: offsets are missing, which compaction may explain.
+ * - `disorder`: offsets go back, or a leader epoch differs from the log's epoch file.
+ * - `corrupt`: a batch has a wrong magic byte or CRC.
+ */
 export type Irregularity = "gap" | "disorder" | "corrupt";
+
+const MAGIC = 2;
 
 /** Checks the headers of batches that were read from a file, and with `verify` their CRCs. Returns undefined if all are regular. */
 export function irregularityOf(
@@ -17,7 +24,7 @@ export function irregularityOf(
   let lastEpoch = -1;
   for (let at = 0, end; at < bytes.length; at = end) {
     end = at + batchSizeAt(bytes, at)!;
-    if (bytes[at + Layout.magic] !== 2) return "corrupt";
+    if (bytes[at + Layout.magic] !== MAGIC) return "corrupt";
     if (verify && crc32c(bytes, at + Layout.attributes, end) !== readInt32(bytes, at + Layout.crc) >>> 0)
       return "corrupt";
     const offset = baseOffsetAt(bytes, at);

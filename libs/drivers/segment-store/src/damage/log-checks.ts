@@ -30,7 +30,11 @@ interface CheckedLog {
   isBlocked(): boolean;
 }
 
-/** Checks the segments of an open log, and records their damage. */
+/**
+ * Reads whole segments of an open log to find corrupt or missing batches. It stores the result in `segment.damage`, and in
+ * the log's inventory file, so that a repair can follow. A background check has a `pace` that throttles it. A check for a
+ * waiting reader has none.
+ */
 export class LogChecks {
   readonly #log: CheckedLog;
   /** The unpaced checks, which the readers of a segment share. */
@@ -80,6 +84,7 @@ export class LogChecks {
     }
     if (this.isAborted || segment.removed) return false;
     if (epochs.correctEpochs()) await this.#saveEpochs();
+    // Nothing is recorded if another check has changed the damage meanwhile, or if it is already known.
     if (segment.damage !== before || JSON.stringify(found) === JSON.stringify(before)) return true;
     const { environment, inventory, path, reads } = this.#log;
     segment.damage = found;

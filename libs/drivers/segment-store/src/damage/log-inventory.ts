@@ -29,7 +29,8 @@ interface ListedLog {
 }
 
 /**
- * Keeps a log's inventory (see `inventory-file.ts`) valid at every moment: a segment is listed after its sync, and withdrawn
+ * Maintains a log's inventory, the file that lists its closed segments and damaged ranges so that the loss of a segment file
+ * is noticed at the next start. The file must be valid at every moment: a segment is listed after its sync, and withdrawn
  * before its files change.
  */
 export class LogInventory implements InventoryMarks {
@@ -108,6 +109,10 @@ export class LogInventory implements InventoryMarks {
   }
 }
 
+/**
+ * Returns an inventory that holds both before and after the change. The removed segments are not listed, and their successor
+ * has only the size that both versions reach.
+ */
 function withChange(inventory: Inventory, { removed, successor }: SegmentChange): Inventory {
   const bases = new Set(removed.map(({ baseOffset }) => baseOffset));
   const to = inventory.segments.findLast(({ from }) => bases.has(from))?.to;

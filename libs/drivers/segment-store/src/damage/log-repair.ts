@@ -8,7 +8,10 @@ import { StorageError } from "../storage-error";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
 import { canImprove, repairSegment, type RepairSource } from "./repair-segment";
 
-/** See PartitionLog.repair. */
+/**
+ * Rewrites each damaged segment that `source`, another copy of the log, can improve. A repair replaces segments as
+ * compaction does, so it aborts a running compaction, and first closes the segment if it is the active one.
+ */
 export async function repairLog(
   log: OpenLog,
   { appends, compaction }: { appends: LogAppends; compaction: LogCompaction },
@@ -36,7 +39,10 @@ export async function repairLog(
   }
 }
 
-/** See PartitionLog.rebuildTransactions. Nothing else may write to the log meanwhile. */
+/**
+ * Rebuilds the transaction indexes that were built while batches were missing (`inventory.unindexed`). Returns false if
+ * damage remains. Nothing else may write to the log meanwhile.
+ */
 export async function rebuildTransactions(log: OpenLog): Promise<boolean> {
   const { environment, inventory, snapshots } = log;
   const segments = log.segments.all;

@@ -91,11 +91,11 @@ export class LeaderEpochs {
 
   /** Removes epochs that end at or below `startOffset`; the one that contains it begins there now. */
   truncateFromStart(startOffset: number): boolean {
-    const holding = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset);
-    if (holding < 0) return false;
-    const first = { epoch: this.#entries[holding]!.epoch, startOffset };
-    const changed = holding > 0 || this.#entries[0]!.startOffset !== startOffset;
-    this.#entries.splice(0, holding + 1, first);
+    const containingIndex = this.#entries.findLastIndex((entry) => entry.startOffset <= startOffset);
+    if (containingIndex < 0) return false;
+    const first = { epoch: this.#entries[containingIndex]!.epoch, startOffset };
+    const changed = containingIndex > 0 || this.#entries[0]!.startOffset !== startOffset;
+    this.#entries.splice(0, containingIndex + 1, first);
     return changed;
   }
 

@@ -4,6 +4,11 @@ import { IndexTable } from "./index-table";
 
 export const TRANSACTION_INDEX_ENTRY_BYTES = 34;
 const VERSION = 0;
+/** The position of each field within an entry. */
+const PRODUCER_ID_AT = 2;
+const FIRST_OFFSET_AT = 10;
+const LAST_OFFSET_AT = 18;
+const LAST_STABLE_OFFSET_AT = 26;
 
 /** An aborted transaction. Offsets are inclusive, the last one is its marker's; the last stable offset is exclusive. */
 export interface AbortedTransaction {
@@ -33,10 +38,10 @@ export class TransactionIndex extends IndexTable {
     const at = this.at(slot);
     const { raw } = this;
     return {
-      producerId: readInt64(raw, at + 2),
-      firstOffset: readInt64(raw, at + 10),
-      lastOffset: readInt64(raw, at + 18),
-      lastStableOffset: readInt64(raw, at + 26),
+      producerId: readInt64(raw, at + PRODUCER_ID_AT),
+      firstOffset: readInt64(raw, at + FIRST_OFFSET_AT),
+      lastOffset: readInt64(raw, at + LAST_OFFSET_AT),
+      lastStableOffset: readInt64(raw, at + LAST_STABLE_OFFSET_AT),
     };
   }
 
@@ -47,10 +52,10 @@ export class TransactionIndex extends IndexTable {
     const { raw } = this;
     raw[at] = 0;
     raw[at + 1] = VERSION;
-    writeInt64(raw, at + 2, producerId);
-    writeInt64(raw, at + 10, firstOffset);
-    writeInt64(raw, at + 18, lastOffset);
-    writeInt64(raw, at + 26, lastStableOffset);
+    writeInt64(raw, at + PRODUCER_ID_AT, producerId);
+    writeInt64(raw, at + FIRST_OFFSET_AT, firstOffset);
+    writeInt64(raw, at + LAST_OFFSET_AT, lastOffset);
+    writeInt64(raw, at + LAST_STABLE_OFFSET_AT, lastStableOffset);
   }
 
   /** Removes the transactions whose markers are at or above `offset`. */
@@ -98,6 +103,6 @@ export class TransactionIndex extends IndexTable {
   /** The last slot whose transaction ended below `offset`; -1 if there is none. */
   #lastBelow(offset: number): number {
     const { raw } = this;
-    return this.floorSlot(offset - 1, (at) => readInt64(raw, at + 18));
+    return this.floorSlot(offset - 1, (at) => readInt64(raw, at + LAST_OFFSET_AT));
   }
 }

@@ -115,6 +115,7 @@ async function appendToCopy(
         ({ producerId, lastOffset }) => producerId === header.producerId && lastOffset === part.baseOffset,
       );
     }
+    // This batch begins a segment of the log, so the copy begins one too.
     if (log.segmentOffsetOf(part.baseOffset) >= endOffset) {
       flush();
       copy.roll();

@@ -35,6 +35,7 @@ export class LogAppends {
     return this.#rollsHandled;
   }
 
+  /** Adds a batch to the active segment, after a roll if one is due, and queues it for the writer. */
   accept(part: AppendPart, nowMs: number): void {
     const log = this.#log;
     const { bounds } = log;
@@ -48,7 +49,8 @@ export class LogAppends {
     // The batches of a compacted log arrive with gaps. Recovery would take a gap between two segments for a lost write.
     if (reason) active = this.roll(reason === "offsetOverflow" ? baseOffset : bounds.logEndOffset, reason);
     const latest = log.epochs.latest();
-    // The batch's epoch also replaces a higher one that has no batches, because a mirror's batches have lower epochs than its leaders.
+    // A batch of a higher epoch begins that epoch. A lower one replaces a latest epoch that has no batches yet, because
+    // batches that a mirror has copied from another cluster have lower epochs than the local leader.
     if (part.leaderEpoch > (latest?.epoch ?? -1) || latest?.startOffset === bounds.logEndOffset)
       log.epochFile.assign(part.leaderEpoch, baseOffset);
     const position = active.accept(part, config.indexIntervalBytes);

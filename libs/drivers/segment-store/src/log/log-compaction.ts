@@ -73,6 +73,7 @@ export class LogCompaction {
     await this.#log.home.checkpointCleaner();
   }
 
+  /** Measures the part of the log that has not been compacted yet, and whether a round is due. */
   async dirtiness(lastStableOffset: number, nowMs: number): Promise<Dirtiness> {
     const { environment, home, io, path, bounds } = this.#log;
     io.throwIfRefused();
@@ -140,7 +141,8 @@ export class LogCompaction {
 
   async #clean(round: CleaningRound): Promise<CleaningStats> {
     const { environment, home, path, segments, reads, tail, inventory } = this.#log;
-    // The recovery point moves beyond the compacted part first: a recovery would take its missing offsets for lost records.
+    // The recovery point must first move beyond the part to be compacted. Otherwise a recovery would take its gaps for lost
+    // records.
     await this.#log.flusher.flushUpTo(round.endOffset);
     await home.checkpoint();
     const stats = await cleanLog(

@@ -121,6 +121,7 @@ export class LogFlusher {
     });
     this.recoveryPoint = Math.max(this.recoveryPoint, Math.min(target, this.#log.writer.writtenOffset));
     this.lastFlushMs = this.#environment.clock.nowMs();
+    // The inventory file lists a closed segment once it is synced, so that its loss would be noticed.
     if (this.#log.inventory.isDue) await this.#log.inventory.save();
   }
 

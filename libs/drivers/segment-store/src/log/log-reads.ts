@@ -60,7 +60,13 @@ const ATTEMPTS = 5;
 
 const NO_TRANSACTIONS: readonly AbortedTransaction[] = [];
 
-/** Reads a log: its end from memory if it is cached, everything else from the segments. */
+/**
+ * Reads a log: its end from memory if it is cached, and everything else from the segments. Compaction and retention can
+ * replace segments during a read, which is then repeated.
+ *
+ * Reads also detect damage. An irregularity, such as a gap or a corrupt header, makes the read wait for a check of the whole
+ * segment. `inventory.unindexed` is the range for which damage has left the aborted transactions unknown.
+ */
 export class LogReads {
   readonly #environment: Environment;
   readonly #home: LogHome;
@@ -109,7 +115,7 @@ export class LogReads {
     this.#positions.clear();
   }
 
-  /** See PartitionLog.read. */
+  /** Reads whole batches, from the one that contains `fetchOffset`. */
   async read(request: ReadRequest): Promise<ReadResult> {
     for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
       const found = await this.#readOnce(request);
@@ -119,7 +125,7 @@ export class LogReads {
     return emptyRead(request.fetchOffset);
   }
 
-  /** See PartitionLog.readCached. */
+  /** Returns all batches in [from, to) if the cache of the log's end has them, and otherwise undefined. */
   readCached(range: { from: number; to: number }, maxBytes: number, withAborted: boolean): CachedRead | undefined {
     const { from, to } = range;
     if (this.#io.refusal() || from < this.#bounds.logStartOffset || to > this.#writer.writtenOffset) return undefined;
@@ -207,7 +213,10 @@ export class LogReads {
     return irregularity === "gap" ? tolerated !== undefined || this.#config().compact : irregularity === tolerated;
   }
 
-  /** Source: LocalLog.collectAbortedTransactions. */
+  /**
+   * Returns the aborted transactions with records in the range, as a promise only if a segment from there on has any.
+   * Source: LocalLog.collectAbortedTransactions.
+   */
   abortedTransactions(range: {
     from: number;
     to: number;
@@ -250,6 +259,7 @@ export class LogReads {
     if (fetchOffset >= this.#writer.writtenOffset) this.#tail.noteTailRead();
   }
 
+  /** Visits the intact batches of a range, until the visitor returns false. Damage that it has to skip is recorded as `unindexed`. */
   async forEachBatch(
     range: { from: number; to: number },
     visit: (batch: VisitedBatch) => void | boolean | Promise<void | boolean>,

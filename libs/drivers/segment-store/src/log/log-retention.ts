@@ -5,7 +5,13 @@ import { isMissing } from "../storage-error";
 import type { LogAppends } from "./log-appends";
 import type { OpenLog } from "./open-log";
 
-/** See PartitionLog.retentionStep. */
+/**
+ * Applies retention: deletes the oldest segments by age, size or log start offset, and returns their number. `limit`
+ * receives the log start offset that would result, and may return a lower one.
+ *
+ * The log can change during each `await`. Every change makes a new array of segments, so this function compares the arrays
+ * after each wait, and leaves the work to the next call if they differ.
+ */
 export async function deleteExpired(
   log: OpenLog,
   appends: LogAppends,
@@ -40,6 +46,7 @@ export async function deleteExpired(
     if (segments !== log.segments.all || isBusy(log)) return 0;
     if (count === segments.length && logEndOffset !== bounds.logEndOffset) return 0;
   }
+  // If even the active segment has expired, an empty one must take its place.
   if (count === segments.length) {
     const { logEndOffset } = bounds;
     await writer.idle();
@@ -64,6 +71,7 @@ async function deleteFirst(log: OpenLog, appends: LogAppends, count: number, rea
   const { bounds, epochs, segments, snapshots } = log;
   const before = segments.all;
   log.io.throwIfRefused();
+  // The first remaining segment needs a file, whose name then tells where the log continues.
   if (before[count]!.isNew) await segments.anchor(before[count]!);
   await appends.rollsHandled;
   if (before !== segments.all || isBusy(log)) return;

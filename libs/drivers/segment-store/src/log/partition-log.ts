@@ -9,6 +9,10 @@
 //
 // Readers get only written batches. After a crash, recovery trusts what lies below the recovery point and verifies the
 // rest. A truncation removes the last segment first, so a crash during it leaves a shorter log without a gap.
+//
+// A log can have damage: ranges of offsets whose batches are corrupt or missing, until `repair` fills them from another
+// replica. Its inventory is a file that lists its segments, so that the loss of one is noticed. The owner is the broker's
+// replica of the partition.
 import { assert, type Uuid } from "@moldau/base";
 import type { WriteKind } from "@moldau/disk";
 import type { CleaningRound, CleaningStats } from "../cleaner/clean-log";

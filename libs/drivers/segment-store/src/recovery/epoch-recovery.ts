@@ -43,10 +43,9 @@ function contradicts(header: BatchHeader, epochs: LeaderEpochs): boolean {
 }
 
 /**
- * Reads the epochs of all batches. They refute the known epochs if those begin too late, or if two batches in a row agree with each
- * other and not with them. A single batch is as likely to be corrupt itself, so it gets the epoch that the `intactRanges` of a corrupt
- * file state for it, provided that this fits between the epochs of its neighbors. Against a file that fails its checksum, one batch is
- * enough.
+ * Derives the leader epochs from all batches (`found`), and decides whether they refute the epoch file (`refutesKnown`).
+ * They do if the file's epochs begin too late, or if two batches in a row agree with each other and not with the file. A
+ * single batch is as likely to be corrupt itself, so it is enough only against a file that fails its checksum.
  */
 export async function readBatchEpochs(
   environment: Environment,
@@ -67,7 +66,8 @@ export async function readBatchEpochs(
       run.batches++;
       const isRepeated = run.batches > 1;
       const doesContradict = contradicts(header, epochs);
-      refutesKnown ||= (isRepeated && didContradict && doesContradict) || epochs.epochForOffset(last) === undefined;
+      const contradictsTwice = isRepeated && didContradict && doesContradict;
+      refutesKnown ||= contradictsTwice || epochs.epochForOffset(last) === undefined;
       refutesKnown ||= failsChecksum && (doesContradict || epoch !== (epochs.epochForOffset(baseOffset) ?? epoch));
       didContradict = doesContradict;
       return true;
@@ -77,6 +77,8 @@ export async function readBatchEpochs(
   for (const [i, { epoch, startOffset, batches }] of runs.entries()) {
     const previous = found.latest()?.epoch ?? -1;
     const next = runs[i + 1]?.epoch ?? Infinity;
+    // The epoch of a single batch may be corrupt. The readable lines of a damaged epoch file override it, if their epoch fits
+    // between those of its neighbors. Otherwise it is capped by the next epoch.
     let likely = epoch;
     if (batches === 1 && next >= previous) {
       const stated = intactRanges.find((range) => range.startOffset <= startOffset && startOffset < range.endOffset);

@@ -1,5 +1,6 @@
-// Reads the inventory of a log that is being opened, and brings it up to date after recovery. `inventory-file.ts` says
-// what an inventory is for.
+// Reads the inventory of a log that is being opened, and brings it up to date after recovery. The inventory is a file that
+// lists the log's closed segments and damaged ranges, because a lost segment file would otherwise look like the work of
+// retention. It has two copies, and a summary in the directory's checkpoint.
 import { join } from "node:path";
 import { type DirectoryEntry, type Disk, readText } from "@moldau/disk";
 import type { OffsetRange } from "../damage/damaged-part";
@@ -27,7 +28,11 @@ interface FoundLog extends CheckpointedLog {
   hasInventories: boolean;
 }
 
-/** The stored inventory. For a log that Kafka or an earlier release has used last, it lists only the segments that are provably missing. */
+/**
+ * Returns the stored inventory, or infers one if it was lost. If Kafka or a release without inventories has used the
+ * directory last (`hasInventories` is false), a stored one is outdated. The result then lists only the segments that are
+ * provably missing.
+ */
 export async function loadInventory(
   environment: Environment,
   log: FoundLog,

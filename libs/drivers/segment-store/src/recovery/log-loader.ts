@@ -1,3 +1,9 @@
+// Opens a log from its directory, in these steps:
+// 1. Complete or undo an interrupted compaction or deletion.
+// 2. Read the inventory, the file that lists the log's segments, to find those that are lost or shortened.
+// 3. Verify the batches that may not have been synced, and truncate an unfinished write. Other damage is kept for a repair.
+// 4. Load or rebuild the transaction indexes.
+// 5. Check the leader epochs against the batches, and save the epochs and the inventory if they have changed.
 import { join } from "node:path";
 import { readPartitionMetadata, writeEpochs } from "../files/checkpoint-files";
 import { rangesOf, spanOf } from "../damage/damaged-part";

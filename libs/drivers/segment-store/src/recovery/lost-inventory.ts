@@ -1,5 +1,7 @@
-// Finds the missing records of a log whose inventory is missing or corrupt. The summary in the checkpoint is exact after a clean stop.
-// After a crash, retention or compaction may have followed it.
+// An inventory is the file that lists a log's segments, so that the loss of one is noticed. If the inventory itself is missing
+// or corrupt, this file infers the lost segments from the remaining files, and from the summary (first offset and size) in the
+// directory's checkpoint. That summary is exact after a clean stop. After a crash, retention or compaction may have followed
+// it.
 import { join } from "node:path";
 import { type Disk, readText } from "@moldau/disk";
 import { lastOffset } from "@moldau/record-batch";
@@ -42,6 +44,7 @@ function basesOf(files: readonly SegmentFileName[]): number[] {
   return [...new Set(files.map(({ baseOffset }) => baseOffset))].sort((a, b) => a - b);
 }
 
+/** Returns the offsets before the first remaining segment, which begins at `to`, unless retention may have deleted them. */
 async function missingStart(
   disk: Disk,
   { path, cleanStop, logStartOffset, summary }: CheckpointedLog,

@@ -1,5 +1,8 @@
 // Distinguishes the unfinished writes at the end of a log, which are removed, from damage, which is kept for a repair.
 // Source: "Protocol-Aware Recovery for Consensus-Based Storage" (Alagappan et al., 2018).
+// Below the synced offset, a bad range is always damage. Above it, a range that a power failure can explain is an unfinished
+// write, and the log ends there, unless committed records follow it. The inventory is the file that lists a log's closed
+// segments with their sizes.
 import { batchSizeAt } from "@moldau/record-batch";
 import type { OpenFile } from "../caches/descriptor-cache";
 import { type DamagedPart, type OffsetRange, overlap } from "../damage/damaged-part";
@@ -34,13 +37,13 @@ export interface Evidence {
 }
 
 /** A segment, and the base offset of the next one; Infinity for the last. */
-interface Placed {
+interface PlacedSegment {
   segment: Segment;
   endOffset: number;
 }
 
 /** Where the inventory shows that a segment has lost records, without reading it. */
-export function knownDamage({ listed, damaged }: Evidence, { segment, endOffset }: Placed): OffsetRange[] {
+export function knownDamage({ listed, damaged }: Evidence, { segment, endOffset }: PlacedSegment): OffsetRange[] {
   const known = damaged.filter((range) => overlap(range, { from: segment.baseOffset, to: endOffset }));
   const entry = listed.get(segment.baseOffset);
   return entry && segment.sizeBytes < entry.sizeBytes
@@ -48,6 +51,7 @@ export function knownDamage({ listed, damaged }: Evidence, { segment, endOffset 
     : known;
 }
 
+/** Stands for a loss of unknown extent at the end of a segment, which includes at least its last offset. */
 function lastOffsetBelow(to: number): OffsetRange {
   return { from: to - 1, to };
 }
@@ -55,7 +59,7 @@ function lastOffsetBelow(to: number): OffsetRange {
 export function readDamage(
   environment: Environment,
   { epochs, syncedOffset }: Evidence,
-  { segment, endOffset }: Placed,
+  { segment, endOffset }: PlacedSegment,
   damaged: readonly OffsetRange[],
 ): Promise<DamagedPart[]> {
   const { baseOffset, sizeBytes } = segment;
@@ -79,7 +83,7 @@ export interface SegmentRecovery {
 export async function recoverTail(
   environment: Environment,
   evidence: Evidence,
-  placed: Placed,
+  placed: PlacedSegment,
   keepFrom: (position: number) => Promise<void>,
 ): Promise<SegmentRecovery> {
   const { segment } = placed;
@@ -122,7 +126,7 @@ interface Judgement extends SegmentRecovery {
  * Decides how much of a segment is kept. Three common cases need no search for damage: the last batch has a wrong base offset, the
  * segment is intact, or it ends in a torn write.
  */
-async function judgeSegment(environment: Environment, evidence: Evidence, placed: Placed): Promise<Judgement> {
+async function judgeSegment(environment: Environment, evidence: Evidence, placed: PlacedSegment): Promise<Judgement> {
   const { segment, endOffset } = placed;
   const { baseOffset, sizeBytes, logPath } = segment;
   const { indexIntervalBytes } = evidence;

@@ -15,7 +15,9 @@ import { scanBatches } from "../segment/scan";
 import type { Segment } from "../segment/segment";
 
 export interface StoredEpochs {
+  /** The epochs of the file; none if it is missing or unreadable. */
   found: LeaderEpochs;
+  /** The content of the file; undefined if it is missing. */
   text: string | undefined;
   wasReadable: boolean;
   /** Whether entries of the file were dropped, because their epochs or offsets do not increase. */
@@ -26,7 +28,10 @@ export interface StoredEpochs {
   intactRanges: EpochRange[];
 }
 
-/** Reads a log's epoch file. Adds a missing checksum, and restores a single altered entry. */
+/**
+ * Reads a log's leader epoch file. Kafka's format has no checksum, so it is kept in the name of a separate file. This adds a
+ * missing checksum, and restores a single altered entry from the batches.
+ */
 export async function loadEpochs(
   environment: Environment,
   directory: string,

@@ -28,6 +28,7 @@ export type BatchRange =
  */
 export function selectBatches(bytes: Uint8Array, length: number, selection: BatchSelection): BatchRange {
   let at = 0;
+  // `start` is the position of the first selected batch, and stays negative until there is one.
   let start = -1;
   let baseOffset = -1;
   let nextOffset = -1;

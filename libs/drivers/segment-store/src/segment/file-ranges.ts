@@ -1,3 +1,5 @@
+// A response can send batches straight from a segment's file, without reading them into memory. That needs a byte range that
+// begins and ends at the boundaries of batches, which this file finds with the offset index and a few batch headers.
 import { FileRange } from "@moldau/base";
 import { baseOffsetAt, batchSizeAt, HEADER_BYTES, Layout, readInt32 } from "@moldau/record-batch";
 import type { BatchSelection } from "./batch-range";
@@ -9,9 +11,10 @@ import type { OffsetIndex } from "../files/offset-index";
 /** Smaller ranges are read into memory, which takes no longer than finding the range. */
 const LEAST_BYTES = 128 * 1024;
 
+/** The buffer for one header. Reads into it are synchronous, so all calls can share it. */
 const head = new Uint8Array(HEADER_BYTES);
 
-/** An index entry lies up to an interval and a batch before the wanted batch. Small batches are too many to step over. */
+/** The most batches that are skipped to get from an index entry to the wanted batch. Each costs a read of its header. */
 const STEPS_MAX = 2;
 
 interface BatchHead {
@@ -40,12 +43,14 @@ export function findRange(
   if (first === undefined) return undefined;
   const { position, baseOffset } = first;
   const limit = Math.min(position + selection.maxBytes, end);
-  const stop = index.lookupPosition(Math.min(limit, end - HEADER_BYTES));
+  const indexEntry = index.lookupPosition(Math.min(limit, end - HEADER_BYTES));
   // The first batch of a segment has no entry.
-  const last = stop && stop.position > position ? headAt(environment, file, stop.position, end) : first;
+  const last =
+    indexEntry && indexEntry.position > position ? headAt(environment, file, indexEntry.position, end) : first;
   if (last === undefined || last.baseOffset > selection.upToOffset) return undefined;
-  const isOfIndex = stop !== undefined && last.baseOffset <= stop.offset && stop.offset <= last.lastOffset;
-  if (last !== first && !(isOfIndex && first.lastOffset < last.baseOffset)) return undefined;
+  const matchesIndex =
+    indexEntry !== undefined && last.baseOffset <= indexEntry.offset && indexEntry.offset <= last.lastOffset;
+  if (last !== first && !(matchesIndex && first.lastOffset < last.baseOffset)) return undefined;
   const takesLast = last.position + last.sizeBytes <= limit && last.lastOffset < selection.upToOffset;
   const sizeBytes = last.position - position + (takesLast ? last.sizeBytes : 0);
   const { disk, files } = environment;

@@ -67,6 +67,7 @@ export async function readSegment(
   let end = segment.writtenBytes;
   const known = positions.find(selection.fetchOffset, segment);
   let position = known ?? (await segment.indexesOf(environment)).offset.lookup(selection.fetchOffset).position;
+  // The read is confined to the intact bytes between the damaged parts around the fetch offset.
   for (const part of segment.damage) {
     if (part.to <= selection.fetchOffset) position = Math.max(position, part.endPosition);
     else if (part.from <= selection.fetchOffset) return { kind: "damaged", part };

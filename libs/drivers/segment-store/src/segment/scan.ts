@@ -128,6 +128,8 @@ export async function scanFile(
           return { position, defect: `a batch of ${header.sizeBytes} bytes is cut off after ${left}` };
         }
         if (at + header.sizeBytes > length) {
+          // The buffer has only a part of this batch. It is read again from its start, if necessary into a larger buffer. With
+          // `verify`, the length is not trusted, so the CRC is checked in pieces instead.
           if (at > 0) break;
           if (header.sizeBytes > buffer.length && !range.verify) {
             buffers.give(buffer);

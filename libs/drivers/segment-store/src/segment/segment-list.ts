@@ -112,7 +112,10 @@ export class SegmentList {
     await segment.createFiles(this.#environment);
   }
 
-  /** Gives a segment a durable file before all earlier ones are deleted. Only the file's name then tells where the log continues. */
+  /**
+   * Gives a segment a durable file. Call it before all earlier segments are deleted, because only that file's name then
+   * tells where the log continues.
+   */
   anchor(segment: Segment): Promise<void> {
     return this.inTurn(() =>
       this.#io.run("Creating a segment", segment.logPath, async () => {
@@ -122,7 +125,10 @@ export class SegmentList {
     );
   }
 
-  /** Removes segments from the log at once. Their files are renamed in the background and deleted later. */
+  /**
+   * Removes segments from the log at once. Their files are renamed in the background, and deleted later. The inventory, the
+   * file that lists the log's segments, drops them first, so that a restart does not report them as lost.
+   */
   remove(removed: readonly Segment[], kept: readonly Segment[]): Promise<void> {
     this.#all = kept;
     for (const segment of removed) detachSegment(this.#environment, segment);

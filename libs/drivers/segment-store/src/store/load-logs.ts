@@ -50,6 +50,7 @@ export async function loadLogs(options: LogStoreOptions, store: OpeningStore): P
     await directory.guard("Reading the directory", directory.path, async () => {
       const cleanStop = await directory.hadCleanStop();
       const checkpoints = await directory.readCheckpoints();
+      // These are the partitions whose directories are being moved, deleted or set aside, so their logs do not count as lost.
       const inTransit = new Set<string>();
       found.set(directory, { path: directory.path, cleanStop, checkpoints, inTransit });
       for (const { name, isDirectory } of await environment.disk.list(directory.path)) {
@@ -132,6 +133,10 @@ async function admitFuture(store: OpeningStore, directory: LogDirectory, log: Pa
   futures.add(directory, log);
 }
 
+/**
+ * Reports the logs that are missing or shorter than their checkpoints. `committedEnds` names those that have lost committed
+ * records.
+ */
 function reportLostLogs({ environment, byName }: OpeningStore, found: FoundDirectory): void {
   const logs = lostLogs(found, byName);
   if (logs.length === 0) return;

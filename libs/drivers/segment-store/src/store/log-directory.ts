@@ -64,7 +64,10 @@ export class LogDirectory implements LogHome {
   readonly logs = new Set<PartitionLog>();
   /** Limits the logs that are created at a time, so that the first ones are usable early. */
   readonly creations = new Semaphore(FILES_AT_ONCE);
-  /** Whether the logs' inventories were valid at the start. */
+  /**
+   * Whether the logs' inventories, the files that list their segments, were valid at the start. They are not if Kafka or a
+   * release without them has used the directory since.
+   */
   #hasInventories = false;
   readonly #logStarts: LogStartCheckpoint;
   readonly #checkpoints: readonly OffsetCheckpoint[];
@@ -94,6 +97,7 @@ export class LogDirectory implements LogHome {
     this.#saveNames = new Coalesced(() => this.#environment.disk.syncDirectory(this.path));
   }
 
+  /** Syncs the directory itself, so that the names of new logs are durable. Concurrent callers share a sync. */
   syncNames(): Promise<void> {
     return this.#saveNames.run();
   }
@@ -107,6 +111,7 @@ export class LogDirectory implements LogHome {
     return this.#offline;
   }
 
+  /** Takes the directory offline after an I/O error, and returns the error for all further operations. */
   fail(doing: string, path: string, error: unknown): StorageError {
     if (this.#offline) return this.#offline;
     const why = storageFailure(path, doing, error);

@@ -1,5 +1,9 @@
-// Followers delete their records below the leader's log start offset, so this checkpoint has a CRC and a copy. Its additions to Kafka's
-// format are entries whose names no topic can have. Kafka and earlier releases ignore them, and drop them when they write the file.
+// Reads and writes `log-start-offset-checkpoint`. Followers delete their records below the leader's log start offset, so this
+// file has a CRC and a copy. It also summarizes each log's inventory (the file that lists its segments), in case that is lost.
+//
+// These additions to Kafka's format are entries whose names begin with "+", as no topic's can. Kafka and releases without
+// inventories ignore them, and drop them when they write the file. Their absence thus shows that the inventories may be
+// outdated.
 import { join } from "node:path";
 import { type Disk, readText, replaceFile } from "@moldau/disk";
 import { checksumOf, type InventorySummary } from "../damage/inventory-file";
@@ -9,10 +13,7 @@ import { LOG_START_FILE, partitionDirectory } from "../files/file-names";
 import type { PartitionLog } from "../log/partition-log";
 import { isMissing } from "../storage-error";
 
-/**
- * The topic name of the last entry, whose offset is the CRC of the other entries. A program that drops it also deletes segments
- * without updating the inventories.
- */
+/** The topic name of the last entry, whose offset is the CRC of the other entries. */
 const CHECKSUM_ENTRY = "+segment-inventory";
 const FIRST_OFFSET = "+first:";
 const SIZE = "+bytes:";
