@@ -34,12 +34,14 @@ export function reportHealth(herder: Herder): () => Promise<void> {
 
 function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport {
   const { name, config } = connector;
-  const local = herder.tasks.all().flatMap((task) => (task.connector === name ? (task.statistics() ?? []) : []));
+  const localStatistics = herder.tasks
+    .all()
+    .flatMap((task) => (task.connector === name ? (task.statistics() ?? []) : []));
   const sum = (figure: "recordsPerSecond" | "skipped" | "retries" | "restarts") =>
-    local.reduce((total, each) => total + each[figure], 0);
-  const lags = local.flatMap(({ lagSeconds }) => lagSeconds ?? []);
+    localStatistics.reduce((total, each) => total + each[figure], 0);
+  const lags = localStatistics.flatMap(({ lagSeconds }) => lagSeconds ?? []);
   const listed = (key: string): string[] => config[key]?.match(/[^,\s]+/g) ?? [];
-  const used = [...(herder.store.statuses.topics.get(name) ?? [])];
+  const usedTopics = [...(herder.store.statuses.topics.get(name) ?? [])];
   const isSink = Boolean(config["topics"] || config["topics.regex"]);
   const groupId = config["consumer.override.group.id"] || `connect-${name}`;
   const groups = isSink ? [groupId, `${groupId}-replay`] : [];
@@ -51,12 +53,12 @@ function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport 
     stateTopics: listed("offsets.storage.topic"),
     offsetsTarget: herder.supervisors.get(name)?.offsetsTarget,
     clientId: config["producer.override.client.id"] ?? `connector-producer-${name}`,
-    reads: config["topics.regex"] ? used : listed("topics"),
-    writes: [...(isSink ? [] : used), ...listed("errors.deadletterqueue.topic.name")],
+    reads: config["topics.regex"] ? usedTopics : listed("topics"),
+    writes: [...(isSink ? [] : usedTopics), ...listed("errors.deadletterqueue.topic.name")],
     rate: sum("recordsPerSecond"),
     lagSeconds: lags.length === 0 ? undefined : Math.max(...lags),
     errors: sum("skipped") + sum("retries") + sum("restarts"),
-    ...stateOf(herder, connector, local),
+    ...stateOf(herder, connector, localStatistics),
   };
 }
 
@@ -72,14 +74,14 @@ function unsyncedTables({ store }: Herder, connector: string): string[] {
 function stateOf(
   herder: Herder,
   connector: StoredConnector,
-  local: readonly TaskStatistics[],
+  localStatistics: readonly TaskStatistics[],
 ): Pick<WorkloadReport, "state" | "error"> {
   const { name, tasks, targetState } = connector;
   if (targetState !== "STARTED") return { state: "paused" };
   const statuses = [connectorStatusView(herder, connector), ...tasks.map((_, i) => taskStatusView(herder, name, i))];
   const failed = statuses.find(({ state }) => state === "FAILED");
   if (failed) return { state: "failed", error: failed.trace };
-  const retrying = local.find(({ outageMs = 0 }) => outageMs >= OUTAGE_MS_MIN);
+  const retrying = localStatistics.find(({ outageMs = 0 }) => outageMs >= OUTAGE_MS_MIN);
   if (retrying) return { state: "retrying", error: retrying.lastError?.message };
   const { obstacle } = herder.standbyGate;
   if (obstacle !== undefined) return { state: "retrying", error: obstacle };

@@ -47,7 +47,10 @@ export interface OpenWorker {
 const API_VERSION = "4.4.0";
 const JOIN_CHECK_MS = 60_000;
 
-/** A worker without a listener. Resolves when it has read its topics. */
+/**
+ * Starts a Connect worker, and returns the handler of its REST API, for which the caller provides the HTTP listener. Resolves
+ * when the worker has read its internal topics.
+ */
 export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
   const { hostname, port, protocol } = new URL(options.url);
   const workerId = `${hostname}:${port || (protocol === "https:" ? 443 : 80)}`;
@@ -123,7 +126,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
   };
 }
 
-/** KIP-1017. */
+/** The response of the health check (KIP-1017). A dormant worker has not joined its group, because it has no connectors. */
 function health({ group, isDormant }: Herder): Reply {
   if (isDormant || group.assignment !== undefined) {
     return Reply.json(200, {

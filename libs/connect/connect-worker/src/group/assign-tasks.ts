@@ -37,7 +37,7 @@ export interface Plan {
 }
 
 /** One worker's tasks, with their number for each connector. */
-class Share {
+class WorkerShare {
   readonly tasks: TaskId[] = [];
   quota = Infinity;
   private readonly counts = new Map<string, number>();
@@ -66,7 +66,7 @@ class Share {
 export function assignTasks(view: GroupView): Plan {
   const unclaimed = new Set(view.tasks);
   const shares = view.workers.map(({ id, tasks }) => {
-    const share = new Share(id);
+    const share = new WorkerShare(id);
     for (const task of tasks) if (unclaimed.delete(task)) share.add(task);
     return share;
   });
@@ -79,14 +79,14 @@ export function assignTasks(view: GroupView): Plan {
   shares.forEach((share, i) => (share.quota = Math.floor(total / shares.length) + Number(i < total % shares.length)));
 
   // The held tasks may restore the balance, so nothing moves until they are assigned.
-  const crowded = held.length > 0 ? [] : shares.filter(({ tasks, quota }) => tasks.length > quota);
-  for (const share of crowded) while (share.tasks.length > share.quota) share.removeOne();
+  const overloaded = held.length > 0 ? [] : shares.filter(({ tasks, quota }) => tasks.length > quota);
+  for (const share of overloaded) while (share.tasks.length > share.quota) share.removeOne();
   for (const task of unclaimed) {
     const open = shares.filter(({ tasks, quota }) => tasks.length < quota);
     open.sort((a, b) => a.siblingsOf(task) - b.siblingsOf(task) || a.tasks.length - b.tasks.length)[0]?.add(task);
   }
   const assigned = new Map(shares.map(({ id, tasks }) => [id, tasks]));
-  const plan = { assigned, held, missingSinceMs, nextRoundInMs: crowded.length > 0 ? 0 : waitMs };
+  const plan = { assigned, held, missingSinceMs, nextRoundInMs: overloaded.length > 0 ? 0 : waitMs };
   assertSafe(plan, view);
   return plan;
 }

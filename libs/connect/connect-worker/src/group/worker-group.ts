@@ -1,9 +1,13 @@
-// Membership in the worker group. Tasks keep running during a rebalance.
-//
-// A worker that the coordinator has not confirmed for `leaseMs` stops its tasks. The coordinator removes it after the
-// session timeout at the earliest, and the leader then holds its tasks back for `holdMs`. Therefore
-//   leaseMs + the time to stop a task <= sessionTimeoutMs + holdMs.
-// The lease exceeds the session, because a healthy worker sends no heartbeats while a rebalance waits for a dead one.
+/**
+ * A Connect worker's membership in the group of workers. The group's leader assigns the tasks, and tasks keep running during a
+ * rebalance.
+ *
+ * A task must never run on two workers. A worker therefore has a *lease*: if the coordinator has not confirmed it for
+ * `leaseMs`, it stops its tasks. The coordinator removes the worker after the session timeout at the earliest, and the leader
+ * then leaves its tasks unassigned (*held*) for `holdMs`. That is safe if leaseMs + the time to stop a task <=
+ * sessionTimeoutMs + holdMs. The lease is longer than the session, because a healthy worker sends no heartbeats while a
+ * rebalance waits for a dead one.
+ */
 import { timerMs } from "@moldau/base";
 import { type GroupMember, joinGroup } from "@moldau/client";
 import { Condition } from "@moldau/services-kit";

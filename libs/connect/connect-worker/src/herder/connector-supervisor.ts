@@ -18,7 +18,7 @@ export class ConnectorSupervisor {
   state: State = "UNASSIGNED";
   /** The target that stores the connector's offsets, for the workload record. Undefined until the plug-in is known. */
   offsetsTarget: string | undefined;
-  private seen: StoredConnector | undefined;
+  private connector: StoredConnector | undefined;
   /** The task configurations that the plug-in last returned. They are requested again at `dueMs`, or never if it is Infinity. */
   private generated: { revision: number; tasks: readonly Properties[]; dueMs: number } | undefined;
   private version: string | undefined;
@@ -42,8 +42,8 @@ export class ConnectorSupervisor {
   }
 
   update(connector: StoredConnector): void {
-    if (connector !== this.seen) this.reconciler.wake();
-    this.seen = connector;
+    if (connector !== this.connector) this.reconciler.wake();
+    this.connector = connector;
   }
 
   restart(): void {
@@ -63,7 +63,8 @@ export class ConnectorSupervisor {
   }
 
   private async reconcile(): Promise<number | undefined> {
-    const connector = this.seen!;
+    const connector = this.connector!;
+    // A connector keeps the defaults of the release that created it, so that release is stored in its record first.
     const release = releaseOf(connector, this.services.store.statuses);
     if (release !== connector.release) return void (await this.storeRelease(connector, release));
     this.configOffset = connector.revision;
@@ -78,7 +79,7 @@ export class ConnectorSupervisor {
 
     await this.leadership.change(this.name, async (write) => {
       // Another run follows each change of the connector.
-      if (this.isClosed || this.seen !== connector) return;
+      if (this.isClosed || this.connector !== connector) return;
       if (!isDeepStrictEqual(tasks, connector.tasks)) {
         this.services.log("info", `the connector ${this.name} has new task configurations: tasks=${tasks.length}`);
         return write(taskRecords(this.name, tasks, connector.tasks.length));
@@ -97,12 +98,13 @@ export class ConnectorSupervisor {
   /** Stores the release in the connector's record. Reading that record back triggers another `reconcile`. */
   private storeRelease(connector: StoredConnector, release: string | undefined): Promise<void> {
     return this.leadership.change(this.name, async (write) => {
-      if (this.isClosed || this.seen !== connector) return;
+      if (this.isClosed || this.connector !== connector) return;
       await write([connectorRecord(this.name, connector.config, release)]);
       this.services.log("info", `the connector ${this.name} keeps the defaults of release ${release}`);
     });
   }
 
+  /** Asks the plug-in for the task configurations, unless the last ones are still current. */
   private async generate({ config, revision, targetState }: StoredConnector): Promise<void> {
     const { generated, services } = this;
     if (generated?.revision === revision && (targetState !== "STARTED" || performance.now() < generated.dueMs)) return;
@@ -116,6 +118,7 @@ export class ConnectorSupervisor {
     this.generated = { revision, tasks, dueMs };
   }
 
+  /** Fences the transactional producers of the earlier tasks of an exactly-once source (KIP-618). */
   private async fence({ config, tasks }: StoredConnector): Promise<void> {
     const { services } = this;
     const count = services.store.config.unfencedTaskCount(this.name);

@@ -20,10 +20,13 @@ const INCIDENT_PREFIX = "pending-repair:";
 
 interface Review {
   readonly atMs: number;
-  /** The start of the writing cluster's term in which the list was read. Undefined if reading the list has failed. */
+  /**
+   * When this cluster last became the one that writes to the copy, instead of its standby. A change makes another review due.
+   * Undefined if reading the list has failed.
+   */
   readonly sinceMs: number | undefined;
   /** The tables that have failed, or could not be compared yet. */
-  readonly left: readonly string[];
+  readonly unfinished: readonly string[];
   readonly pauseMs: number;
 }
 
@@ -93,7 +96,7 @@ export class CopyRepairs {
       const isDue =
         last?.sinceMs !== sinceMs ||
         ageMs > (workloads ? REVIEW_MS : REVIEW_WITHOUT_INCIDENTS_MS) ||
-        [...reported, ...last.left].some((table) => this.canCompare(copy, table));
+        [...reported, ...last.unfinished].some((table) => this.canCompare(copy, table));
       if (isDue && ageMs >= (last?.pauseMs ?? 0) && this.isCurrent(copy))
         this.reviews.set(copy.sink.name, await this.review(copy, { sinceMs, reported }));
     }
@@ -111,8 +114,8 @@ export class CopyRepairs {
   private async review(copy: Copy, { sinceMs, reported }: { sinceMs: number; reported: string[] }): Promise<Review> {
     const { services } = this;
     const beganMs = performance.now();
-    const left: string[] = [];
-    let isRead = false;
+    const unfinished: string[] = [];
+    let hasReadList = false;
     let hasFailed = false;
     const fail = (what: string, { message }: Error): void => {
       hasFailed = true;
@@ -120,12 +123,12 @@ export class CopyRepairs {
     };
     try {
       const pending = await services.runtime.pendingRepairs(services.resolve(copy.sink.config));
-      isRead = true;
+      hasReadList = true;
       for (const table of new Set([...pending, ...reported])) {
-        if (!this.canCompare(copy, table) || !this.isCurrent(copy)) left.push(table);
+        if (!this.canCompare(copy, table) || !this.isCurrent(copy)) unfinished.push(table);
         else
           await this.repair(copy, table).catch((error: Error) => {
-            left.push(table);
+            unfinished.push(table);
             fail(`the repair of ${table} has failed, and will be retried`, error);
           });
       }
@@ -134,7 +137,7 @@ export class CopyRepairs {
     }
     const atMs = performance.now();
     const pauseMs = hasFailed ? Math.max(RETRY_MS, PAUSE_FACTOR * (atMs - beganMs)) : 0;
-    return { atMs, sinceMs: isRead ? sinceMs : undefined, left, pauseMs };
+    return { atMs, sinceMs: hasReadList ? sinceMs : undefined, unfinished, pauseMs };
   }
 
   private async repair(copy: Copy, table: string): Promise<void> {

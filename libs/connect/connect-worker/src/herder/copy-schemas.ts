@@ -1,5 +1,9 @@
-// On the leader, applies the schema changes of source tables to their copies. A capture's status shows which tables have a new
-// definition, and a sink's incidents show which tables wait for the worker. A new leader checks all tables once.
+/**
+ * Runs on the leading worker, and applies the schema changes of source tables to their copies in other databases. It polls the
+ * status of each capture (a source connector for a database), in which a table gets a new `revision` when its definition
+ * changes. It also reads the incidents of each sink, which name the tables that the sink has left to the worker. A job then
+ * adapts the due tables of one copy. A new leader remembers no attempts, so it checks all tables once.
+ */
 import { addTo } from "@moldau/base";
 import type { TableStatus } from "@moldau/connect";
 import type { SchemaRequest } from "@moldau/connect-tasks";
@@ -13,12 +17,12 @@ export type Copy = Readonly<Record<"source" | "sink", StoredConnector>>;
 const POLL_MS = 1_000;
 const INCIDENTS_MS = 10_000;
 const RETRY_MS = { min: 5_000, max: 120_000 };
-/** Attempts that fail late, as a rebuild can, take at most a quarter of the time. */
+/** The pause after a failed attempt is at least this multiple of its duration, because a rebuild can fail after a long time. */
 const PAUSE_FACTOR = 3;
 const JOBS_MAX = 4;
 /** A snapshot that has read nothing for this long waits for a locked table. */
 const STALLED_MS = 10_000;
-/** The name of the source's table follows the problem. */
+/** Matches the keys of the incidents that ask for a job, and captures the name of the source table. */
 const INCIDENT_KEY = /^(?:rebuilding-copy|outdated-columns):(.*)/s;
 
 interface Attempt {
@@ -28,12 +32,14 @@ interface Attempt {
   readonly endedMs: number;
 }
 
+/** What the leader remembers about one copy. */
 interface Watch {
   readonly copy: Copy;
   /** The attempts, by table. */
   readonly attempts: Map<string, Attempt>;
   /** The tables that are due whatever the last attempt has found. */
   readonly requested: Set<string>;
+  /** The messages of the open incidents of the sink, by table. */
   reported: SchemaRequest["reported"];
   /** How far the capture's snapshots are, and since when. */
   snapshots?: { readonly progress: string; readonly sinceMs: number };
@@ -118,7 +124,10 @@ export class CopySchemas {
     }
   }
 
-  /** While the capture compares or repairs a table, its topic still has rows in the former types. */
+  /**
+   * Returns the tables that need a job. A table that is being read, compared or repaired waits, because its topic still has
+   * rows in the old types.
+   */
   private dueTables(watch: Watch): TableStatus[] {
     const { copy, attempts, requested, reported } = watch;
     const tables = this.services.store.statuses.tables.get(copy.source.name)?.tables ?? [];
@@ -128,7 +137,8 @@ export class CopySchemas {
     requested.clear();
     const isSnapshotting = isSnapshotAdvancing(watch, tables);
     return tables.filter(({ name, state, revision }) => {
-      if ((state !== "IN_SYNC" && state !== "STALE") || (isSnapshotting && !reported.has(name))) return false;
+      if (state !== "IN_SYNC" && state !== "STALE") return false;
+      if (isSnapshotting && !reported.has(name)) return false;
       const last = attempts.get(name);
       if (last === undefined || last.revision !== revision) return true;
       if (last.retry) return performance.now() >= last.retry.atMs;
@@ -153,10 +163,10 @@ export class CopySchemas {
     const { signal } = watch.running;
     const tables = due.map(({ name }) => name);
     const beganMs = performance.now();
-    let left = new Set(tables);
+    let unfinished = new Set(tables);
     try {
       const request = { tables, gone, reported: watch.reported, sink: services.resolve(copy.sink.config), signal };
-      left = new Set(await services.runtime.followSchemas(services.resolve(copy.source.config), request));
+      unfinished = new Set(await services.runtime.followSchemas(services.resolve(copy.source.config), request));
     } catch (error) {
       if (!signal.aborted)
         services.log(
@@ -168,15 +178,15 @@ export class CopySchemas {
     for (const { name, revision } of due) {
       const pauseMs = Math.min(RETRY_MS.max, 2 * (attempts.get(name)?.retry?.pauseMs ?? RETRY_MS.min / 2));
       const retry = { pauseMs, atMs: nowMs + Math.max(pauseMs, (PAUSE_FACTOR * (nowMs - beganMs)) / due.length) };
-      attempts.set(name, left.has(name) ? { revision, endedMs: nowMs, retry } : { revision, endedMs: nowMs });
+      attempts.set(name, unfinished.has(name) ? { revision, endedMs: nowMs, retry } : { revision, endedMs: nowMs });
     }
     watch.reported = new Map();
-    if (left.size > 0) this.incidentsDueMs = 0;
+    if (unfinished.size > 0) this.incidentsDueMs = 0;
     watch.running = undefined;
   }
 }
 
-/** The jobs wait for a snapshot, whose events create most tables anyway, but not for one that waits itself. */
+/** Whether a snapshot has read rows recently. Jobs wait for such a snapshot, because its events create most tables anyway. */
 function isSnapshotAdvancing(watch: Watch, tables: readonly TableStatus[]): boolean {
   const progress = tables.flatMap(({ state, rows }) => (state === "SNAPSHOTTING" ? (rows ?? 0) : [])).join();
   if (watch.snapshots?.progress !== progress) watch.snapshots = { progress, sinceMs: performance.now() };

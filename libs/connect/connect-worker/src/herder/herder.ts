@@ -21,7 +21,11 @@ import { StatusWriter } from "./status-writer";
 const REFRESH_MS = 2_000;
 const LAST_STATUSES_MS = 2_000;
 
-/** Connects the topics, the group and the tasks of one worker. The name is Kafka's. */
+/**
+ * The center of one Connect worker, named after Kafka's Herder. It passes changes of the internal topics (`store`) and of the
+ * group's assignment (`group`) on to this worker's tasks. On the leader, it also runs a supervisor for each connector, and the
+ * repairs of copies.
+ */
 export class Herder implements Services {
   readonly loggers: Loggers;
   readonly log: Logger;
@@ -80,6 +84,10 @@ export class Herder implements Services {
     return this.started === undefined;
   }
 
+  /**
+   * Applies the defaults of the release that created the connector, and replaces references to config providers. @throws
+   * ConfigError
+   */
   resolve(properties: Properties): ResolvedConfig {
     const stored = this.store.config.connectors.get(properties.name ?? "");
     const release = stored && defaultsOf(stored, this.store.statuses);
@@ -164,6 +172,7 @@ export class Herder implements Services {
     this.tasks.restart(event.request);
   }
 
+  /** Keeps one supervisor for each connector while this worker is the leader, and none otherwise. */
   private supervise(): void {
     if (this.stopped !== undefined) return;
     const { connectors } = this.store.config;
@@ -215,6 +224,7 @@ export class Herder implements Services {
     for (const key of keys) this.statusWriter.write(key, null);
   }
 
+  /** Tells the hosting process when the first connector appears, or the last one disappears. */
   private reportWork(): void {
     const hasConnectors = this.store.config.connectors.size > 0;
     if (hasConnectors === this.hadConnectors) return;

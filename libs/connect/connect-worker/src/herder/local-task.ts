@@ -64,12 +64,12 @@ export class LocalTask {
   }
 
   private async reconcile(): Promise<undefined> {
-    if (this.running !== undefined && this.running.generation !== this.stored()?.taskGeneration) {
+    if (this.running !== undefined && this.running.generation !== this.connectorIfAssigned()?.taskGeneration) {
       await this.running.task.stop();
       this.running = undefined;
       this.state = "UNASSIGNED";
     }
-    const connector = this.stored();
+    const connector = this.connectorIfAssigned();
     if (connector === undefined) return void this.release();
     if (this.running === undefined) return void (await this.start(connector));
     const isPaused = connector.targetState !== "STARTED";
@@ -81,7 +81,7 @@ export class LocalTask {
   }
 
   /** The task's connector, as long as the task exists and belongs to this worker. */
-  private stored(): StoredConnector | undefined {
+  private connectorIfAssigned(): StoredConnector | undefined {
     const connector = this.services.store.config.connectors.get(this.connector);
     return this.isAssigned && this.task < (connector?.tasks.length ?? 0) ? connector : undefined;
   }
@@ -100,8 +100,9 @@ export class LocalTask {
     const [isAnnounced] = await Promise.all([statusWriter.whenWritten(ANNOUNCE_MS, keys), store.readConfigs()]);
     if (!isAnnounced) throw new Error("its status has not been stored yet");
 
-    // In each of these cases, a change of the configurations follows or has just happened, and causes another attempt.
-    const connector = this.stored();
+    // The task must wait if it has been reconfigured, if one of Kafka's workers wrote its configuration (`task.class`), or if
+    // its predecessors are not fenced yet. In each case, a change of the configurations causes another attempt.
+    const connector = this.connectorIfAssigned();
     if (connector?.taskGeneration !== generation || "task.class" in config) return;
     if (connector.needsFencing && runtime.isExactlyOnce && plugin?.kind === "source") return;
 
@@ -131,7 +132,8 @@ export class LocalTask {
    */
   private async confirm(generation: number): Promise<void> {
     await this.services.store.readConfigs();
-    if (this.stored()?.taskGeneration !== generation) throw new Error("The task was reconfigured or moved.");
+    if (this.connectorIfAssigned()?.taskGeneration !== generation)
+      throw new Error("The task was reconfigured or moved.");
   }
 
   private report(state: State, trace?: string): void {

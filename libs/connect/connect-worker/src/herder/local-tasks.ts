@@ -21,7 +21,10 @@ export class LocalTasks {
     return this.tasks.get(id);
   }
 
-  /** An assigned task counts before it starts, because it starts as soon as its configuration arrives. */
+  /**
+   * The tasks that may be running here, which no other worker may get. An assigned task counts before it starts, because it
+   * starts as soon as its configuration arrives.
+   */
   claimed(): TaskId[] {
     return [...new Set([...this.assigned, ...this.tasks.keys()])];
   }
@@ -39,6 +42,7 @@ export class LocalTasks {
     }
   }
 
+  /** After a reset of a connector's active topics (KIP-558), makes the tasks report their topics again. */
   onStatuses(): void {
     const { topicResets } = this.services.store.statuses;
     if (topicResets !== this.topicResets) for (const task of this.tasks.values()) task.forgetTopics();

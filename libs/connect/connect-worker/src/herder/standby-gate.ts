@@ -1,5 +1,7 @@
 /**
- * Keeps a worker's tasks from starting while a standby of its cluster may be running them.
+ * Keeps a worker's tasks from starting while a standby of its cluster may be running them. A standby is another cluster that mirrors
+ * this one, and takes its connectors over in a failover. The gate puts a numbered question into the cluster's metadata, and each
+ * standby confirms that number for as long as it only follows. With `primaryWaits`, a standby must confirm, however long that takes.
  *
  * - closed -> open: all standbys have confirmed that they follow this cluster, or an operator has forgotten the
  *   standbys that have not. A standby without `primaryWaits` is also ignored after it has been silent for `SILENCE_MS`.

@@ -4,6 +4,7 @@ import { Reconciler } from "./reconciler";
 
 interface Entry {
   readonly value: string | null;
+  /** Whether the value is written again when another worker overwrites it. */
   readonly isKept: boolean;
   isWritten: boolean;
 }

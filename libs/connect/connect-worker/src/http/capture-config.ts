@@ -1,4 +1,7 @@
-// A capture's topics must stay readable from their beginning, so its format is chosen once, and stored.
+/**
+ * Completes and checks the configuration of a capture, which is a source connector that keeps one compacted topic equal to
+ * each table of a database. Those topics must stay readable from their beginning, so the format is chosen once, and stored.
+ */
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import { convertersOf, isCapture, isConverterKey } from "@moldau/extensions";
 import type { Herder } from "../herder/herder";
@@ -20,20 +23,21 @@ export async function withCaptureFormat(herder: Herder, config: Properties): Pro
   return { ...config, ...convertersOf(found ?? "avro") };
 }
 
+/** Rejects a change of a capture's topics or format, and a topic prefix that another capture has. */
 export function captureProblems({ store }: Herder, config: Properties): ConfigProblem[] {
   if (!isCapture(config) || !config["topic.prefix"]) return [];
   const stored = store.config.connectors.get(config.name ?? "")?.config;
-  const simple = (value = "") => value.trim().replace(/^.*\.(?=\w+Converter$)/, "");
+  const withoutPackage = (value = "") => value.trim().replace(/^.*\.(?=\w+Converter$)/, "");
   const changed = ["topic.prefix", "key.converter", "value.converter"].filter(
-    (key) => stored && isCapture(stored) && simple(stored[key]) !== simple(config[key]),
+    (key) => stored && isCapture(stored) && withoutPackage(stored[key]) !== withoutPackage(config[key]),
   );
-  const rivals = [...store.config.connectors.values()].filter(
+  const withSamePrefix = [...store.config.connectors.values()].filter(
     (other) =>
       other.name !== config.name && isCapture(other.config) && other.config["topic.prefix"] === config["topic.prefix"],
   );
   return [
     ...changed.map((key) => ({ key, message: `A capture cannot change ${key}. Remove it, and create it again.` })),
-    ...rivals.map(({ name }) => ({
+    ...withSamePrefix.map(({ name }) => ({
       key: "topic.prefix",
       message: `The capture ${name} owns the topics with this prefix. Choose another one.`,
     })),

@@ -48,10 +48,11 @@ export class Dispatcher {
     const caller = await this.authenticator.authenticate(request).catch((error: unknown) => {
       throw error instanceof HttpError ? new HttpError(error.status, error.message, error.headers) : error;
     });
-    const of = this.authenticator.required ? { caller, acls: this.acls.of(caller) } : undefined;
-    return new Permissions(this.herder.settings.groupId, of);
+    const identity = this.authenticator.required ? { caller, acls: this.acls.of(caller) } : undefined;
+    return new Permissions(this.herder.settings.groupId, identity);
   }
 
+  /** Runs the route. A route throws `Elsewhere` if another worker must handle the request, which is then forwarded to it. */
   async serve(route: WorkerRoute, exchange: Exchange): Promise<unknown> {
     const { herder } = this;
     const { request, response, params, query } = exchange;
@@ -102,6 +103,7 @@ export class Dispatcher {
       return undefined;
     } catch (error) {
       const { message } = error as Error;
+      // The connection was never made, so the request can safely be sent again.
       if (/\b(?:connect|getaddrinfo) E/.test(message))
         return `${message}; check that worker's rest.advertised.host.name`;
       throw error;

@@ -12,9 +12,8 @@ export function settingsBody(body: Buffer): Fields {
       JSON.parse(text);
     } catch (error) {
       // The rest of the message quotes the body, which may contain a password.
-      throw new Error(
-        /at position \d+/.exec((error as Error).message)?.[0].replace(/^/, "it is malformed ") ?? "it is malformed",
-      );
+      const position = /at position \d+/.exec((error as Error).message)?.[0];
+      throw new Error(position === undefined ? "it is malformed" : `it is malformed ${position}`);
     }
     return JSON.parse(text.replace(STRING_OR_NUMBER, (token) => (token.startsWith('"') ? token : `"${token}"`)));
   };
@@ -26,7 +25,7 @@ export function objectOf(value: unknown, what: string): Fields {
   throw new HttpError(400, `${what} must be a JSON object.`);
 }
 
-/** Null removes a key (KIP-477). */
+/** Converts the fields of a PATCH request to strings. Null stays, and means that the key is removed (KIP-477). */
 export function patchOf(fields: Fields): Record<string, string | null> {
   const entries = Object.entries(fields).map(([key, value]): [string, string | null] => {
     if (value === null || typeof value === "string") return [key, value];

@@ -31,9 +31,11 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   const { restoredKeys } = unmasked;
   // As in Kafka, the other clients of an administrator's connector have the worker's credentials.
   const isAdministrator = await permissions.isAdministrator();
-  const shared = isAdministrator ? unmasked.config : shareCredentials(unmasked.config, restoredKeys);
-  await permissions.requireOwnCredentials(shared, restoredKeys, await pluginOf(herder, shared));
-  const config = await withCaptureFormat(herder, shared);
+  // A connector has a producer, a consumer and an admin client. Credentials that a caller gives for one apply to all three.
+  // For an administrator, the others keep the worker's credentials, as in Kafka.
+  const withCredentials = isAdministrator ? unmasked.config : shareCredentials(unmasked.config, restoredKeys);
+  await permissions.requireOwnCredentials(withCredentials, restoredKeys, await pluginOf(herder, withCredentials));
+  const config = await withCaptureFormat(herder, withCredentials);
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
   problems.push(...captureProblems(herder, config));
   // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.

@@ -48,6 +48,7 @@ export async function statusView(call: Call, connector: StoredConnector) {
 function tablesView({ store }: Herder, { name, config, tasks: [task = config], taskGeneration }: StoredConnector) {
   const stored = store.statuses.tables.get(name);
   if (stored === undefined) return {};
+  // The leader may not have generated tasks for the latest configuration yet, so the first task is compared with it too.
   const { config_offset = taskGeneration, ...status } = stored;
   const isOutdated = config_offset < taskGeneration || !isDeepStrictEqual(task, config);
   const tables = status.tables.map(({ revision: _, ...table }) => table);

@@ -1,4 +1,8 @@
-// A capture is a connector with `capture=true`, which the routes of connectors create and change. Kafka has no captures.
+/**
+ * The routes that list and remove captures, which Kafka does not have. A capture is a source connector with `capture=true`,
+ * which keeps a topic equal to each table of a database. The routes of connectors create and change it. A *copy* is such a
+ * source together with a sink that writes the tables to another database.
+ */
 import { isCapture, isSinkOfCopy, sinkNameOfCopy } from "@moldau/extensions";
 import { HttpError } from "@moldau/services-kit";
 import { type Call, connectorOf, flagOf, type WorkerRoute } from "../http/call";
@@ -50,8 +54,8 @@ function remove(call: Call): Promise<unknown> {
     const removal = await herder.runtime.removeCapture(resolved, request);
     // The incidents are resolved, because no repair can follow, and a new capture with this name compares its tables. The sink
     // of a copy is removed together with its source.
-    const sinkGoes = sinkName !== undefined && (sink === undefined || !isCapture(config));
-    for (const each of sinkGoes ? [name, sinkName] : [name]) {
+    const resolvesSinkToo = sinkName !== undefined && (sink === undefined || !isCapture(config));
+    for (const each of resolvesSinkToo ? [name, sinkName] : [name]) {
       const workload = { kind: "connector", name: each, service: herder.settings.groupId } as const;
       await store.admin.changeWorkload({ action: "resolve", workload }).catch(() => false);
     }

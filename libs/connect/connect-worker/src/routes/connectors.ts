@@ -72,7 +72,7 @@ async function create(call: Call): Promise<Reply> {
     throw new HttpError(400, "initial_state must be RUNNING, PAUSED or STOPPED.");
   await call.permissions.require("alter", name);
   call.names.push(name);
-  return change(call, name, (write) => {
+  return changeOnLeader(call, name, (write) => {
     if (call.herder.store.config.connectors.has(name)) throw new HttpError(409, `Connector ${name} already exists`);
     return store(call, write, given, initialState);
   });
@@ -81,7 +81,7 @@ async function create(call: Call): Promise<Reply> {
 function put(call: Call): Promise<Reply> {
   const name = call.params.connector!;
   const given = withName(name, configOf(settingsBody(call.body)));
-  return change(call, name, (write) => store(call, write, given));
+  return changeOnLeader(call, name, (write) => store(call, write, given));
 }
 
 /**
@@ -91,7 +91,7 @@ function put(call: Call): Promise<Reply> {
 function patch(call: Call): Promise<Reply> {
   const changes = patchOf(settingsBody(call.body));
   const { name } = connectorOf(call);
-  return change(call, name, async (write) => {
+  return changeOnLeader(call, name, async (write) => {
     const merged = { ...(await configView(call.herder, connectorOf(call).config)), ...changes };
     const entries = Object.entries(merged).flatMap(([key, value]) => (value === null ? [] : [[key, value] as const]));
     return store(call, write, withName(name, Object.fromEntries(entries)));
@@ -100,7 +100,7 @@ function patch(call: Call): Promise<Reply> {
 
 function remove(call: Call): Promise<void> {
   const { name } = connectorOf(call);
-  return change(call, name, async (write) => {
+  return changeOnLeader(call, name, async (write) => {
     const { config, tasks } = connectorOf(call);
     await write(deletionRecords(name, tasks.length));
     call.herder.log("info", `deleted the connector ${name}`);
@@ -109,11 +109,16 @@ function remove(call: Call): Promise<void> {
   });
 }
 
-async function change<T>({ herder }: Call, name: string, decide: (write: WriteConfigs) => Promise<T>): Promise<T> {
+async function changeOnLeader<T>(
+  { herder }: Call,
+  name: string,
+  decide: (write: WriteConfigs) => Promise<T>,
+): Promise<T> {
   await herder.start();
   return herder.leadership.change(name, decide);
 }
 
+/** Validates the configuration, and writes it to the config topic. An unchanged configuration only restarts the connector. */
 async function store(call: Call, write: WriteConfigs, given: Properties, initialState?: TargetState): Promise<Reply> {
   const { herder } = call;
   const { connectors } = herder.store.config;

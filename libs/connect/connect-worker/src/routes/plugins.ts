@@ -88,11 +88,11 @@ function validationView({ name }: PluginInfo, { keys, errors }: Validation) {
 }
 
 function definitionViews(keys: readonly KeyInfo[]) {
-  const sizes = new Map<string | undefined, number>();
+  const countsByGroup = new Map<string | undefined, number>();
   return keys.map((key) => {
     const { name, type, group, required = false, importance = required ? "high" : "medium" } = key;
-    sizes.set(group, (sizes.get(group) ?? 0) + 1);
-    const order = group === undefined ? -1 : sizes.get(group)!;
+    countsByGroup.set(group, (countsByGroup.get(group) ?? 0) + 1);
+    const order = group === undefined ? -1 : countsByGroup.get(group)!;
     return {
       name,
       type: type.toUpperCase(),

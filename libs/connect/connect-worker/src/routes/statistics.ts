@@ -19,7 +19,10 @@ export const statisticsRoutes: readonly WorkerRoute[] = [
   { method: "GET", path: LOCAL_PATH, handle: async (call) => Object.fromEntries(await localStatistics(call)) },
 ];
 
-/** A task whose worker does not respond has only its status. */
+/**
+ * Collects the statistics of the connectors from all workers that run their tasks. A task whose worker does not respond has
+ * only its status.
+ */
 export async function statisticsOf(call: Call, connectors: readonly StoredConnector[]) {
   const { herder } = call;
   const ids = connectors.flatMap(({ name, tasks }) => tasks.map((_, task) => taskIdOf(name, task)));

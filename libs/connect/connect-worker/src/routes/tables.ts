@@ -1,4 +1,9 @@
-// Incremental snapshots, and comparisons of tables with their copies. Kafka has neither.
+/**
+ * The routes for incremental snapshots and verifications, which Kafka does not have. A verification compares source tables
+ * with their topics, or with their copies in a sink's database. `repairs` also corrects the differences, `copies` does so only
+ * for tables that await a repair, and `resyncs` also adapts the column types. All four run in the background, and the client
+ * polls `verifications/ID` for the result.
+ */
 import { randomUUID } from "node:crypto";
 import type { ResolvedConfig, TableOutcome, VerifyRequest } from "@moldau/connect-tasks";
 import { HttpError } from "@moldau/services-kit";
@@ -7,6 +12,7 @@ import { settingsBody } from "../http/request-bodies";
 import { rejectErrors, submit } from "../http/submitted-config";
 import { configView } from "../http/views";
 
+/** A running or finished verification. Each poll renews its lease. */
 interface Run {
   readonly connector: string;
   readonly lease: NodeJS.Timeout;
@@ -70,7 +76,7 @@ async function snapshot(call: Call): Promise<unknown> {
 async function startVerification(
   call: Call,
   runs: Map<string, Run>,
-  changes: Pick<VerifyRequest, "createsTable" | "repairs"> = {},
+  repairOptions: Pick<VerifyRequest, "createsTable" | "repairs"> = {},
   job: "verify" | "resync" = "verify",
 ): Promise<unknown> {
   const { name } = connectorOf(call);
@@ -83,7 +89,7 @@ async function startVerification(
     );
   }
   if (job === "resync" && !("table" in subject)) throw new HttpError(400, 'A resync needs one table in "table".');
-  if (changes.repairs === "all" && sinkName === undefined)
+  if (repairOptions.repairs === "all" && sinkName === undefined)
     throw new HttpError(400, 'A repair needs the connector of the copy in "sink". A snapshot repairs a topic.');
   await call.herder.leadership.confirm();
   const source = await usableConfig(call, name);
@@ -108,7 +114,7 @@ async function startVerification(
     run.view = { state: "RUNNING", progress, finished };
   };
   const { runtime } = call.herder;
-  const request = { sink, ...changes, signal: cancel.signal, onProgress };
+  const request = { sink, ...repairOptions, signal: cancel.signal, onProgress };
   const outcome =
     "table" in subject
       ? runtime[job](source, { ...request, ...subject })

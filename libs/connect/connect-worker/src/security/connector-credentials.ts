@@ -23,17 +23,18 @@ export function loginOf(jaasConfig = ""): { username: string; password: string }
  * @param restoredKeys the keys whose values are stored secrets, which the request has not sent
  */
 export function shareCredentials(config: Properties, restoredKeys: readonly string[]): Properties {
-  const given = PREFIXES.filter((prefix) => config[prefix + JAAS]?.trim());
+  const configured = PREFIXES.filter((prefix) => config[prefix + JAAS]?.trim());
   const isSent = (prefix: string) => !restoredKeys.includes(prefix + JAAS);
-  const from = given.find(isSent) ?? given[0];
-  if (from === undefined) return config;
+  const origin = configured.find(isSent) ?? configured[0];
+  if (origin === undefined) return config;
   const userOf = (prefix: string) => loginOf(config[prefix + JAAS])?.username;
   const shared = { ...config };
   for (const prefix of PREFIXES) {
-    const isOutdated = isSent(from) && !isSent(prefix) && userOf(from) !== undefined && userOf(prefix) === userOf(from);
-    if (given.includes(prefix) && !isOutdated) continue;
-    shared[prefix + JAAS] = config[from + JAAS]!;
-    const mechanism = config[`${from}sasl.mechanism`];
+    const isOutdated =
+      isSent(origin) && !isSent(prefix) && userOf(origin) !== undefined && userOf(prefix) === userOf(origin);
+    if (configured.includes(prefix) && !isOutdated) continue;
+    shared[prefix + JAAS] = config[origin + JAAS]!;
+    const mechanism = config[`${origin}sasl.mechanism`];
     if (mechanism !== undefined) shared[`${prefix}sasl.mechanism`] ??= mechanism;
   }
   return shared;

@@ -16,17 +16,17 @@ export type ConnectorOperation = "describe" | "alter";
 export class Permissions {
   constructor(
     private readonly groupId: string,
-    private readonly of?: { readonly caller: Caller; readonly acls: ReturnType<PermissionCache["of"]> },
+    private readonly identity?: { readonly caller: Caller; readonly acls: ReturnType<PermissionCache["of"]> },
   ) {}
 
   get principal(): string | undefined {
-    return this.of?.caller.principal;
+    return this.identity?.caller.principal;
   }
 
   async isAdministrator(): Promise<boolean> {
-    if (this.of === undefined) return true;
+    if (this.identity === undefined) return true;
     await this.load([CLUSTER]);
-    return this.of.acls.may("alter", CLUSTER);
+    return this.identity.acls.may("alter", CLUSTER);
   }
 
   async requireAdministrator(): Promise<void> {
@@ -66,7 +66,7 @@ export class Permissions {
     plugin: PluginInfo | undefined,
   ): Promise<void> {
     if (await this.isAdministrator()) return;
-    const { principal, client } = this.of!.caller;
+    const { principal, client } = this.identity!.caller;
     const reference = Object.keys(config).find((key) => config[key]!.search(PROVIDER_REFERENCE) >= 0);
     if (reference !== undefined) {
       throw this.forbidden(`needs the alter permission on the cluster to use a config provider in ${reference}`);
@@ -87,7 +87,7 @@ export class Permissions {
   }
 
   private forbidden(what: string): HttpError {
-    return new HttpError(403, `${this.of!.caller.principal} ${what}.`);
+    return new HttpError(403, `${this.identity!.caller.principal} ${what}.`);
   }
 
   /** A name that no topic can have has no permissions. */
@@ -95,12 +95,15 @@ export class Permissions {
     if (await this.isAdministrator()) return topics.map(() => true);
     const isTopic = (name: string): boolean => topicNameProblem(name) === undefined;
     await this.load(topics.filter(isTopic));
-    return topics.map((name) => isTopic(name) && this.of!.acls.may(operation, name));
+    return topics.map((name) => isTopic(name) && this.identity!.acls.may(operation, name));
   }
 
-  /** In this API, `error_code` is always the HTTP status. */
+  /**
+   * Loads the caller's ACLs for the resources. Errors lose their own code, because in this API `error_code` is always the HTTP
+   * status.
+   */
   private load(resources: readonly string[]): Promise<void> {
-    return this.of!.acls.load(resources).catch(({ status, message }: HttpError) => {
+    return this.identity!.acls.load(resources).catch(({ status, message }: HttpError) => {
       throw new HttpError(status, message);
     });
   }

@@ -20,7 +20,11 @@ const USUAL_PROVIDERS = ["file", "env", "dir", "directory", "secrets"];
 const REGISTRY_URL = "schema.registry.url";
 const REGISTRY_CREDENTIALS = "basic.auth.";
 
-/** A reference that cannot be replaced stays, and is reported. No problem contains a provided value. */
+/**
+ * Replaces references such as `${file:PATH:KEY}`, adds the settings for the cluster's schema registry, and collects the
+ * secrets that logs must hide. A reference that cannot be replaced stays, and is reported. No problem contains a provided
+ * value.
+ */
 export function resolveConfig(
   given: Properties,
   options: ResolveOptions,
@@ -65,6 +69,7 @@ function provide(reference: string, { providerKeys, env }: ResolveOptions): stri
   if (!/[^\s,]/.test(providerKeys.get(allowList) ?? "")) {
     throw new Error(`cannot resolve ${reference}: the worker's ${allowList} must allow it`);
   }
+  // The reference is resolved like a setting of the worker, under the empty key.
   const { values, problems } = provideSettings(new Map([...providerKeys, ["", reference]]), {
     env,
     readFile: (path) => readFileSync(path, "utf8").replace(/^\uFEFF/, ""),
@@ -83,6 +88,7 @@ function withoutLinks(path: string): string {
   }
 }
 
+/** Returns the keys that point each converter without a `schema.registry.url` to the cluster's registry. */
 function registryDefaults(properties: Properties, registry: Properties | undefined): Properties {
   if (registry === undefined) return {};
   // A connector with its own credentials for the cluster does not get the worker's for the registry.

@@ -9,6 +9,7 @@ export const HIDDEN = "[hidden]";
 const DESTINATION =
   /(?:^|[._])(?:host(?:name)?s?|port|ur[il]s?|endpoint|servers|address(?:es)?|proxy|credentials\.source|region|ssl\w*|tls|security|mechanism|class|converter$)(?:$|[._])/i;
 
+/** Hides a secret value entirely, and any other value only in its secret parts. A reference to a config provider is no secret. */
 export function maskValue(value: string, isSecret: boolean, key = ""): string {
   if (isProviderReference(value)) return value;
   return isSecret ? HIDDEN : replaceSecrets({ key, value }, () => HIDDEN);
@@ -46,5 +47,8 @@ export function unmaskConfig(given: Properties, stored: Properties, secretKeys: 
 }
 
 function isDestination(key: string, value: string, secretKeys: ReadonlySet<string>): boolean {
-  return value.includes("://") || (DESTINATION.test(key) && !(secretKeys.has(key) && /password$/.test(key)));
+  if (value.includes("://")) return true;
+  // A key such as ssl.key.password matches DESTINATION, but is itself a secret.
+  const isPassword = secretKeys.has(key) && /password$/.test(key);
+  return DESTINATION.test(key) && !isPassword;
 }

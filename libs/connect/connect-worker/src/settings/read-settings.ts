@@ -107,6 +107,7 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
   return { config, telemetryKeys, warnings };
 }
 
+/** Adds the prefix CONNECT_ to the variables of Debezium's image, which CONFIG_STORAGE_TOPIC identifies. */
 function withPrefixes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
   if (env.CONFIG_STORAGE_TOPIC === undefined) return env;
   const given = debeziumVariables.filter((name) => env[name] !== undefined);
@@ -115,15 +116,16 @@ function withPrefixes(env: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 
 /** All other keys with the topic's prefix are its configuration (KIP-605). */
 function topicOf(properties: Properties, keys: Keys, kind: "config" | "offset" | "status"): InternalTopic {
-  const others = /^(?!(?:topic|replication\.factor|partitions|cleanup\.policy|file\.filename)$)/;
+  const topicConfigKeys = /^(?!(?:topic|replication\.factor|partitions|cleanup\.policy|file\.filename)$)/;
   return {
     name: keys[`${kind}.storage.topic`],
     replicationFactor: keys[`${kind}.storage.replication.factor`],
     partitions: kind === "config" ? undefined : keys[`${kind}.storage.partitions`],
-    configs: Object.fromEntries(properties.under(`${kind}.storage.`, others)),
+    configs: Object.fromEntries(properties.under(`${kind}.storage.`, topicConfigKeys)),
   };
 }
 
+/** Returns the listeners of the REST API, with the advertised one first. */
 function endpointsOf(properties: Properties, keys: Keys): Endpoint[] {
   // As in Kafka, the `ssl.` keys of the cluster connection apply unless the listener has any of its own (KIP-208).
   const own = properties.under("listeners.https.", /^ssl\./);

@@ -25,7 +25,10 @@ export type ConfigEvent =
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** What the records of the config topic add up to. It depends on nothing but the records. */
+/**
+ * The connectors and tasks that result from replaying the config topic, in the format of Kafka's KafkaConfigBackingStore. The
+ * records of tasks take effect together, with the commit record that follows them.
+ */
 export class ConfigState {
   /** Changes whenever a task is added or removed. */
   taskSetVersion = 0;

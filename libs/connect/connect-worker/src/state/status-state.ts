@@ -88,6 +88,7 @@ export class StatusState {
   }
 
   private setTask(id: TaskId, value: string | null): void {
+    // This throws if the id is malformed.
     parseTaskId(id);
     setStatus(this.tasks, id, value);
   }

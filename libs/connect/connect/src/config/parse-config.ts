@@ -40,10 +40,11 @@ export function parseConfig<D extends ConfigDefinition>(
 
   for (const [key, text] of Object.entries(properties)) {
     if (known.has(key) || isForeign(key) || plugin.otherKeys?.some((pattern) => matches(pattern, key))) continue;
-    const accepted = Object.entries(plugin.unsupportedKeys ?? {}).find(([pattern]) => matches(pattern, key))?.[1];
-    if (accepted !== undefined) {
-      if (text.trim() === "" || spellingOf(text.trim(), accepted) !== undefined) continue;
-      const remedy = accepted.length > 0 ? `Remove it, or set it to ${accepted.join(" or ")}.` : "Remove it.";
+    const harmlessValues = Object.entries(plugin.unsupportedKeys ?? {}).find(([pattern]) => matches(pattern, key))?.[1];
+    if (harmlessValues !== undefined) {
+      if (text.trim() === "" || spellingOf(text.trim(), harmlessValues) !== undefined) continue;
+      const remedy =
+        harmlessValues.length > 0 ? `Remove it, or set it to ${harmlessValues.join(" or ")}.` : "Remove it.";
       errors.push({ key, message: `${key} is not supported, and ignoring it would change the data. ${remedy}` });
     } else if (plugin.ignoredKeys?.some((pattern) => matches(pattern, key))) {
       warnings.push({ key, message: `${key} has no effect in Moldau.` });
@@ -78,15 +79,22 @@ function matches(pattern: string, key: string): boolean {
   return pattern.endsWith("*") ? key.startsWith(pattern.slice(0, -1)) : key === pattern;
 }
 
+/** Returns the element of `values` that equals the text, ignoring case. */
 function spellingOf(text: string, values: readonly string[]): string | undefined {
   return values.find((value) => value.toLowerCase() === text.toLowerCase());
+}
+
+/** Whether an empty text is a value of the key. For other keys, it means that the key is not set. */
+function acceptsEmptyText(definition: KeyDefinition): boolean {
+  if (definition.required) return false;
+  if (definition.type === "list") return true;
+  return (definition.type === "string" || definition.type === "password") && !definition.values;
 }
 
 function parseKey(name: string, definition: KeyDefinition, given: string | undefined): unknown {
   // ConfigDef.parseType trims every type.
   const text = given?.trim();
-  const canBeEmpty = ["string", "password", "list"].includes(definition.type) && !definition.required;
-  if (text === undefined || (text === "" && (!canBeEmpty || (definition.values && definition.type !== "list")))) {
+  if (text === undefined || (text === "" && !acceptsEmptyText(definition))) {
     // The wording is ConfigDef's, because tools look for it.
     if (definition.required) throw new Error(`Missing required configuration "${name}" which has no default value.`);
     return definition.default;

@@ -9,7 +9,8 @@ import { fieldOf, isDecimal, isMap, setField, type Struct, type Value } from "./
 const mayLoseDigits = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 
 /**
- * A number that a double cannot hold becomes a bigint if it is an integer of 64 bits, and otherwise a `Decimal`.
+ * Parses JSON without losing digits. A number that a double cannot hold becomes a bigint if it is an integer of 64 bits, and
+ * otherwise a `Decimal`. The slow, exact parser runs only if the text may have such a number.
  * @throws DataError
  */
 export function parseJson(text: string): Value {

@@ -1,4 +1,7 @@
-// What the worker relies on in every sink: an offset is committed only for a record that is stored or rejected.
+/**
+ * Test checks for authors of sinks. Each check writes rows, causes an event such as a crash, and writes more rows. It then
+ * verifies what the worker relies on: an offset is committed only for a record that is stored or rejected.
+ */
 import assert from "node:assert/strict";
 import type { ConfigDefinition } from "../config/definition";
 import type { SinkRecord } from "../data/record";

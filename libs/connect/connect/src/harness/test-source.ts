@@ -68,6 +68,7 @@ export async function testSource<D extends ConfigDefinition>(
     rejected,
     async take(count) {
       const records: SourceRecord[] = [];
+      // An item without a topic only carries an offset. Such items directly after the last record are consumed too.
       while (records.length < count || (index < batch.length && batch[index]!.topic === undefined)) {
         if (index === batch.length) {
           const next = await iterator.next();
