@@ -39,6 +39,9 @@ export interface ChangeCaptureOptions {
   readonly namespaceKind: "schema" | "database";
 }
 
+/** Read, create, update, delete and truncate, as in `skipped.operations`. */
+const ALL_OPERATIONS = ["r", "c", "u", "d", "t"];
+const WARNINGS_MAX = 10;
 const SILENT = { connectorName: "", log: { debug() {}, info() {}, warn() {} } };
 
 const heartbeatKeySchema = Schemas.struct(
@@ -51,8 +54,9 @@ const heartbeatValueSchema = Schemas.struct(
 );
 
 /**
- * Applies a connector's configuration: which tables and columns are captured, and which records their changes
- * become.
+ * The part that the PostgreSQL and MySQL source connectors share. It applies Debezium's configuration: which tables and
+ * columns are captured, and which topics, schemas and records their changes get. It also writes heartbeats and transaction
+ * metadata.
  */
 export class ChangeCapture {
   readonly sourcePartition: Position;
@@ -101,11 +105,13 @@ export class ChangeCapture {
     if ([COPIES_TABLE, REMOVED_ROWS_TABLE, VIEW_OFFSETS_TABLE].includes(table.name)) return false;
     if (table.name.startsWith(REBUILD_PREFIX)) return false;
     const { includes, options } = this;
+    // An include list is tested against the table alone. An exclude list also excludes the partitions of a table that it
+    // names.
     const family = [table, ...(table.ancestors ?? [])];
-    const tested = (subject: string) => (this.hasIncludeList(subject) ? [table] : family);
+    const testedTables = (subject: string) => (this.hasIncludeList(subject) ? [table] : family);
     return (
-      tested(options.namespaceKind).every(({ namespace }) => includes.namespace(namespace)) &&
-      tested("table").every((each) => includes.table(qualifiedName(each)))
+      testedTables(options.namespaceKind).every(({ namespace }) => includes.namespace(namespace)) &&
+      testedTables("table").every((each) => includes.table(qualifiedName(each)))
     );
   }
 
@@ -145,7 +151,7 @@ export class ChangeCapture {
         `No signals are read from ${signals}. The table must exist, and signal.enabled.channels must include source.`,
       );
     }
-    return warnings.slice(-10);
+    return warnings.slice(-WARNINGS_MAX);
   }
 
   /** Warnings about exclusions and masks that match nothing. It calls `describe` only if there are such settings. */
@@ -233,7 +239,7 @@ export class ChangeCapture {
       { topic, keyFields, valueFields, rowIdFields, keySchema, envelopeSchema },
       {
         sourcePartition: this.sourcePartition,
-        skipped: new Set(isSkipped ? ["r", "c", "u", "d", "t"] : config["skipped.operations"]),
+        skipped: new Set(isSkipped ? ALL_OPERATIONS : config["skipped.operations"]),
         onFirstRow: () =>
           this.states.noteEvent(
             table,

@@ -18,7 +18,11 @@ type Mapper = (column: Column) => MappedColumn | undefined;
 
 const MASK_LENGTH_MAX = 1 << 20;
 
-/** @throws ConfigError, so that a misspelled key does not leave a column unmasked */
+/**
+ * Returns a function that gives a column its schema and its mapping of values, from keys such as `column.mask.with.12.chars`.
+ * The first rule that applies to the column wins.
+ * @throws ConfigError, so that a misspelled key does not leave a column unmasked
+ */
 export function columnMappers(
   config: ChangeCaptureConfig,
   properties: Properties,

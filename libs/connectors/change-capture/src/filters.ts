@@ -5,7 +5,7 @@ export type NameFilter = (name: string) => boolean;
 
 type Lists = Readonly<Record<string, unknown>>;
 
-/** A backslash keeps a comma inside an expression. */
+/** Splits a configured list into regular expressions. A comma after a backslash belongs to its expression. */
 export function patternsOf(list: readonly string[] = []): string[] {
   return list
     .join(",")

@@ -1,3 +1,7 @@
+/**
+ * The names of topics, schemas and fields, as Debezium forms them. The adjustment mode `avro` replaces invalid characters with
+ * `_`, and `avro_unicode` replaces them with `_uXXXX`.
+ */
 import type { ChangeCaptureConfig } from "./config";
 import { qualifiedName, type TableId } from "./table";
 

@@ -9,6 +9,8 @@ export interface Representation<Input> {
   convert(this: void, input: Input): Value;
 }
 
+const DIGIT_ZERO = "0".charCodeAt(0);
+
 const named = (name: string, parameters?: Record<string, string>) => ({
   name: `io.debezium.${name}`,
   version: 1,
@@ -82,7 +84,7 @@ function shortDigits(text: string, point: number): number | undefined {
   let value = 0;
   for (let at = isNegative ? 1 : 0; at < text.length; at++) {
     if (at === point) continue;
-    const digit = text.charCodeAt(at) - 48;
+    const digit = text.charCodeAt(at) - DIGIT_ZERO;
     if (digit < 0 || digit > 9) return undefined;
     value = 10 * value + digit;
   }

@@ -30,6 +30,7 @@ export interface EventOptions {
   /** Whether tombstones name their table. */
   readonly namesOrigin: boolean;
   readonly skipUnchanged: boolean;
+  /** The value that stands for a large column which the database has not sent. */
   readonly placeholder: Placeholder;
   onFirstRow(): void;
   onFirstEvent(): void;
@@ -47,7 +48,7 @@ type Operation = "r" | "c" | "u" | "d" | "t";
 export class TableEvents {
   private readonly keyOf: (row: Row) => Struct | null;
   private readonly structOf: (row: Row) => Struct;
-  /** The fields whose types have a placeholder. */
+  /** The fields in which a real value can equal the placeholder. */
   private readonly ambiguousFields: readonly ColumnField[];
   private hasRows = false;
   private hasEvents = false;
@@ -181,7 +182,10 @@ function isSame(a: Value | undefined, b: Value | undefined): boolean {
   return a === b || isDeepStrictEqual(a, b);
 }
 
-/** An object literal is several times faster than assignments in a loop. Names enter the code only as JSON strings. */
+/**
+ * Generates the function that turns a row into a struct, such as `(row) => ({ "id": row[0], "name": row[1] })`. An object
+ * literal is several times faster than assignments in a loop. Names enter the code only as JSON strings.
+ */
 function compileStruct(fields: readonly ColumnField[]): (row: Row) => Struct {
   const members = fields.map(({ name, index, map, placeholder = null }, position) => {
     const key = name === "__proto__" ? '["__proto__"]' : JSON.stringify(name);

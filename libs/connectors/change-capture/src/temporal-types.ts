@@ -13,6 +13,9 @@ export interface Instant {
 }
 
 const SECONDS_PER_DAY = 86_400;
+const DAYS_PER_400_YEARS = 146_097;
+/** The number of 1970-01-01, if March 1 of the year 0 is day 1. */
+const DAY_NUMBER_OF_EPOCH = 719_469;
 
 function temporal(type: "int32" | "int64" | "string", name: string): Schema {
   return { type, name: `io.debezium.time.${name}`, version: 1 };
@@ -60,7 +63,10 @@ export function epochDays(year: number, month: number, day: number): number {
   // The year starts in March here, so that the leap day is its last day.
   const shifted = month > 2 ? year : year - 1;
   const leapDays = Math.floor(shifted / 4) - Math.floor(shifted / 100) + Math.floor(shifted / 400);
-  return shifted * 365 + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469;
+  const monthsSinceMarch = (month + 9) % 12;
+  // From March on, every five months have 153 days.
+  const daysBeforeMonth = Math.floor((153 * monthsSinceMarch + 2) / 5);
+  return shifted * 365 + leapDays + daysBeforeMonth + day - DAY_NUMBER_OF_EPOCH;
 }
 
 /** Formats an instant in UTC. The fraction has no trailing zeros beyond `digitsMin`. */
@@ -78,8 +84,8 @@ export function isoTime(micros: number, digitsMin = 0): string {
 
 function isoDate(days: number): string {
   // The calendar repeats after 400 years, which keeps every date within the range of Date.
-  const cycles = Math.floor(days / 146_097);
-  const date = new Date((days - cycles * 146_097) * SECONDS_PER_DAY * 1000);
+  const cycles = Math.floor(days / DAYS_PER_400_YEARS);
+  const date = new Date((days - cycles * DAYS_PER_400_YEARS) * SECONDS_PER_DAY * 1000);
   const year = date.getUTCFullYear() + 400 * cycles;
   const plus = year > 9999 ? "+" : "";
   const sign = year < 0 ? "-" : plus;

@@ -31,6 +31,7 @@ export const INTEGER_BITS = { int8: 8, int16: 16, int32: 32, int64: 64 } as cons
 
 export function asInteger(value: Value, bits: 8 | 16 | 32 | 64): number | bigint {
   if (typeof value === "number") {
+    // The shifts keep only the low bits, with their sign, so they leave exactly the integers in range unchanged.
     const shift = 32 - bits;
     if (bits === 64 ? Number.isSafeInteger(value) : (value << shift) >> shift === value) return value;
   } else if (typeof value === "bigint" && BigInt.asIntN(bits, value) === value) {

@@ -80,6 +80,10 @@ export const datagen = defineSource({
   },
 });
 
+/**
+ * Builds the generator from the configured schema, tries it once, and finds the key field.
+ * @throws ConfigError
+ */
 async function modelOf({ config, access }: Context<ConfigOf<typeof keys>>) {
   const given = (["quickstart", "schema.string", "schema.filename"] as const).filter((key) => config[key]);
   const key = given.at(-1) ?? "quickstart";

@@ -48,7 +48,10 @@ const NUMBERS = new Map([
   ["timestamp-millis", Schemas.timestamp],
 ]);
 
-/** @throws ConfigError */
+/**
+ * Returns the generator of random values for an Avro type.
+ * @throws ConfigError
+ */
 export function generatorOf(type: AvroType): Generator {
   if (typeof type === "string") return generatorOf({ type });
   if (Array.isArray(type)) return optionalOf(type as readonly AvroType[]);
@@ -78,6 +81,7 @@ function optionalOf(union: readonly AvroType[]): Generator {
   };
 }
 
+/** Returns the generator for a type, without regard to the annotation `options`. */
 function unrestricted(object: AvroObject, type: string, annotations: Annotations): Generator {
   const numberSchema = NUMBERS.get(object.logicalType ?? type) ?? NUMBERS.get(type);
   if (numberSchema) {
@@ -172,6 +176,7 @@ function roundingOf(type: string): (value: number) => number {
   return type === "float" ? Math.fround : Math.floor;
 }
 
+/** Generates as many elements as the annotation `length` asks for. The default is 8 to 15. */
 function repeat<T>({ length = {} }: Annotations, random: Random, element: () => T): T[] {
   if (typeof length === "number") return Array.from({ length }, element);
   const min = length.min ?? (length.max === undefined ? 8 : 0);

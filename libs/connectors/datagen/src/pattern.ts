@@ -14,7 +14,10 @@ export function pick<T>(options: readonly T[], random: Random): T {
   return options[Math.floor(random() * options.length)]!;
 }
 
-/** @throws ConfigError */
+/**
+ * Parses the expression by recursive descent. Each rule consumes `tokens`, and returns a `Part` that generates matching text.
+ * @throws ConfigError
+ */
 export function compilePattern(pattern: string): Part {
   const tokens: string[] = pattern.replace(/^\^|(?<!\\)\$$/g, "").match(TOKEN) ?? [];
   const unsupported = (token: string): Error =>

@@ -1,5 +1,9 @@
-// The files that a source reads, from old to new. The last is the configured one. The others were rotated, and stay open for a
-// while, because their writer may not have switched yet.
+/**
+ * Follows a text file through log rotation. `readers` has the open files from old to new. The last is the configured one. The
+ * others were rotated, and stay open for a while, because their writer may not have switched yet. The source offset has a
+ * *bookmark* for each: its inode, the position, and a checksum of bytes before it, by which the file is recognized under
+ * another name.
+ */
 import { stat } from "node:fs/promises";
 import { type Context, type Position, reportIncident } from "@moldau/connect";
 import { incident } from "@moldau/problems";
@@ -31,6 +35,7 @@ export class FollowedFiles {
     return this.readers.at(-1);
   }
 
+  /** Reopens the files of a stored offset. An offset without bookmarks, such as one that a user has set, has only a position. */
   async resume(offset: Position): Promise<void> {
     const bookmarks = bookmarksOf(offset);
     for (const bookmark of bookmarks) {
@@ -110,14 +115,14 @@ export class FollowedFiles {
     const path = await this.path();
     const status = await stat(path, { bigint: true }).catch(() => undefined);
     if (current && (!status || this.has(String(status.ino)))) return false;
-    const continued = current && (await current.isDeleted()) && (await this.find(current.bookmark));
-    if (continued) {
-      await this.readers.splice(-1, 1, continued)[0]!.close();
+    const replacement = current && (await current.isDeleted()) && (await this.find(current.bookmark));
+    if (replacement) {
+      await this.readers.splice(-1, 1, replacement)[0]!.close();
       return true;
     }
-    const between =
+    const rotatedSince =
       current && successorsOf(current.bookmark.inode, await siblingsOf(context.config.file, context.access));
-    const reader = await LineReader.open(between?.find(({ inode }) => !this.has(inode))?.path ?? path, 0);
+    const reader = await LineReader.open(rotatedSince?.find(({ inode }) => !this.has(inode))?.path ?? path, 0);
     if (!reader) return false;
     if (current) current.activeMs = performance.now();
     this.readers.push(reader);

@@ -1,4 +1,8 @@
-// Reads the complete lines of a file that may still grow. Positions are in bytes.
+/**
+ * Reads the complete lines of a file that may still grow, or be overwritten. Positions are in bytes. A *sample* has the first
+ * bytes of the file and the last bytes before a position, and its checksum shows whether the file is still the same. A
+ * *bookmark* is the inode, a position and that checksum.
+ */
 import { type FileHandle, open } from "node:fs/promises";
 import { type Bookmark, checksumOf, type Sample, SAMPLE_BYTES, sampleAt } from "./bookmark";
 
@@ -81,14 +85,16 @@ export class LineReader {
     this.encoding ??= await this.detectEncoding();
     const { buffer, bytesRead } = await this.file.read(Buffer.allocUnsafe(CHUNK_BYTES), 0, CHUNK_BYTES, this.position);
     const { head, tail } = this.sample;
+    // `data` begins with the tail of the sample, so that each line end has its preceding bytes. It starts at `dataOffset` in
+    // the file.
     const data = Buffer.concat([tail, this.rest, buffer.subarray(0, bytesRead)]);
-    const base = this.position - this.rest.length - tail.length;
+    const dataOffset = this.position - this.rest.length - tail.length;
     const sampleBefore = (end: number): Sample => ({
-      head: base === 0 ? data.subarray(0, Math.min(end, SAMPLE_BYTES)) : head,
+      head: dataOffset === 0 ? data.subarray(0, Math.min(end, SAMPLE_BYTES)) : head,
       tail: data.subarray(Math.max(0, end - SAMPLE_BYTES), end),
     });
     // The checksum is compared after the read, so that bytes of a new file are not mistaken for the rest of the old one.
-    if (checksumOf(await sampleAt(this.file, this.position)) !== checksumOf(sampleBefore(this.position - base)))
+    if (checksumOf(await sampleAt(this.file, this.position)) !== checksumOf(sampleBefore(this.position - dataOffset)))
       return "overwritten";
     if (bytesRead === 0 || !this.encoding) {
       this.endReachedMs = performance.now();
@@ -100,13 +106,17 @@ export class LineReader {
     this.activeMs = performance.now();
     this.endReachedMs = bytesRead < CHUNK_BYTES ? this.activeMs : -Infinity;
     const lines: Line[] = [];
-    let start = Math.max(tail.length, markBytes - base);
+    let start = Math.max(tail.length, markBytes - dataOffset);
     for (let at = data.indexOf(newline, start); at >= 0; at = data.indexOf(newline, at + 1)) {
       // In UTF-16, the two bytes can also be the halves of neighboring characters.
       if ((at - start) % newline.length !== 0) continue;
       const bytes = data.subarray(start, at);
       start = at + newline.length;
-      this.bookmark = { inode: this.bookmark.inode, position: base + start, checksum: checksumOf(sampleBefore(start)) };
+      this.bookmark = {
+        inode: this.bookmark.inode,
+        position: dataOffset + start,
+        checksum: checksumOf(sampleBefore(start)),
+      };
       lines.push({ bookmark: this.bookmark, bytes, text: this.textOf(bytes) });
       this.isTooLong = false;
     }

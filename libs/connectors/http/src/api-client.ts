@@ -81,6 +81,8 @@ const REQUIRED_KEYS = {
   OAUTH2: ["oauth2.token.url", "oauth2.client.id", "oauth2.client.secret"],
 } as const;
 
+/** Request Timeout, Too Early and Too Many Requests. All statuses from 500 are retriable too. */
+const RETRIABLE_STATUSES = [408, 425, 429];
 const EXCERPT_LENGTH = 200;
 /** Enough for a long token that starts within the excerpt. */
 const SCANNED_BYTES = 32 << 10;
@@ -107,7 +109,10 @@ export class ApiClient {
     );
   }
 
-  /** @throws RetriableError for an outage or a rate limit */
+  /**
+   * Sends an authenticated request. If a cached OAuth token is rejected, it gets a new one and tries once more.
+   * @throws RetriableError for an outage or a rate limit
+   */
   async request(request: HttpRequest, startTrace?: () => RequestTrace | undefined): Promise<HttpResponse> {
     const hadToken = this.token !== undefined;
     const headers = { ...request.headers, ...(await this.authorization()) };
@@ -153,7 +158,7 @@ export class ApiClient {
       throw error;
     });
     trace?.end(response.status);
-    if (response.status < 500 && ![408, 425, 429].includes(response.status)) return response;
+    if (response.status < 500 && !RETRIABLE_STATUSES.includes(response.status)) return response;
     throw new RetriableError(this.statusMessage(response, request.url), { retryAfterMs: retryAfterMs(response) });
   }
 

@@ -152,7 +152,8 @@ export const httpSink = defineSink({
           const response = await api.request({ method, url, headers, body }, () =>
             context.traceRequest?.(batch, { method, url }),
           );
-          if (response.status >= 300 && !(method === "DELETE" && STATUSES_OF_MISSING.includes(response.status))) {
+          const isAlreadyDeleted = method === "DELETE" && STATUSES_OF_MISSING.includes(response.status);
+          if (response.status >= 300 && !isAlreadyDeleted) {
             const message = api.statusMessage(response, url);
             if (!statusesOfRecords.includes(response.status)) {
               const remedy = ` Check http.api.url, or create the resource. If it is gone for good, add ${response.status} to bad.record.status.codes.`;

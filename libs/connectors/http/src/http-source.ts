@@ -1,3 +1,8 @@
+/**
+ * Polls an HTTP API. Each *entity* is a name that replaces `${entityName}` in the request and in the topic's name, and has its
+ * own offset. A task reads one page at a time, of the entity that is due first. `http.offset.mode` decides how a page leads to
+ * the next.
+ */
 import { ConfigError, defineSource, errorKindOf, parseJson, reportIncident } from "@moldau/connect";
 import type { Context, Position, RetriableError, Value } from "@moldau/connect";
 import { incident } from "@moldau/problems";
@@ -91,24 +96,39 @@ function initialOffset(config: SourceSettings): string {
 
 function checkSettings(config: SourceSettings): void {
   const mode = config["http.offset.mode"];
-  const require = (holds: unknown, key: keyof SourceSettings, message: string): void => {
+  const check = (holds: unknown, key: keyof SourceSettings, message: string): void => {
     if (!holds) throw new ConfigError(message, { key });
   };
   const variables = variablesOf(config);
   const unknown = [...variables].find((name) => name !== "offset" && name !== "entityName");
-  require(!unknown, "url", `\${${unknown}} is unknown. The variables are \${offset} and \${entityName}.`);
-  require(!variables.has("entityName") ||
-    config["entity.names"].length > 0, "topic.name.pattern", "Set topic.name.pattern to a topic, or set entity.names.");
+  check(!unknown, "url", `\${${unknown}} is unknown. The variables are \${offset} and \${entityName}.`);
+  check(
+    !variables.has("entityName") || config["entity.names"].length > 0,
+    "topic.name.pattern",
+    "Set topic.name.pattern to a topic, or set entity.names.",
+  );
   const needsOffset =
     mode === "SIMPLE_INCREMENTING" || (mode === "CHAINING" && config["http.offset.order"] !== "increasing");
-  require(variables.has("offset") ||
-    !needsOffset, "http.offset.mode", "The request does not contain ${offset}, so each response would repeat the last. Add it, or set http.offset.mode to SNAPSHOT.");
-  require(mode !== "SIMPLE_INCREMENTING" ||
-    /^\d+$/.test(initialOffset(config)), "http.initial.offset", `${mode} needs an integer in http.initial.offset.`);
-  require(mode !== "CHAINING" ||
-    config["http.offset.json.pointer"], "http.offset.json.pointer", `${mode} needs http.offset.json.pointer.`);
-  require(mode !== "CURSOR_PAGINATION" ||
-    config["http.next.page.json.pointer"], "http.next.page.json.pointer", `${mode} needs http.next.page.json.pointer.`);
+  check(
+    variables.has("offset") || !needsOffset,
+    "http.offset.mode",
+    "The request does not contain ${offset}, so each response would repeat the last. Add it, or set http.offset.mode to SNAPSHOT.",
+  );
+  check(
+    mode !== "SIMPLE_INCREMENTING" || /^\d+$/.test(initialOffset(config)),
+    "http.initial.offset",
+    `${mode} needs an integer in http.initial.offset.`,
+  );
+  check(
+    mode !== "CHAINING" || config["http.offset.json.pointer"],
+    "http.offset.json.pointer",
+    `${mode} needs http.offset.json.pointer.`,
+  );
+  check(
+    mode !== "CURSOR_PAGINATION" || config["http.next.page.json.pointer"],
+    "http.next.page.json.pointer",
+    `${mode} needs http.next.page.json.pointer.`,
+  );
   parseHeaders(config["http.request.headers"], "|", "http.request.headers");
 }
 
@@ -132,8 +152,8 @@ function positionOf(stored: Position, config: SourceSettings): PagePosition {
 }
 
 /**
- * Converts a position to the offset that is stored. The details are valid only with this offset, so they must not survive a
- * user's edit.
+ * Converts a position to the offset that is stored. The details beyond `offset` and `skip` go into `__state`. They are valid
+ * only with this offset, so they must not survive a user's edit.
  */
 function storedOf({ offset, skip, ...details }: PagePosition): Position {
   const state = new URLSearchParams(details).toString();

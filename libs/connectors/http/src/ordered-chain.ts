@@ -1,8 +1,12 @@
-// CHAINING for an API that returns what has changed since a time. A page can end among records with equal times, a record with
-// the latest time can appear later, and the newest record may come first.
-//
-// Each request therefore overlaps the records that were read: it names the time before the latest one, until the API proves to
-// include the time that it is given. Fingerprints identify the records at the latest time.
+/**
+ * Implements http.offset.mode=CHAINING for an API that returns what has changed since a time. Plain chaining requests the
+ * offset of the last record. That loses records if a page ends among equal times, if a record with the latest time appears
+ * later, or if the newest record comes first.
+ *
+ * Each request therefore overlaps the records that were read. A position has `offset`, the latest time read, and `from`, the
+ * time to request: the one before `offset`, until the API proves to include the time that it is given. `seen` has the
+ * fingerprints (hashes) of the records at `offset`, and `skip` their number. A *rank* is an offset as a comparable number.
+ */
 import { ConfigError, type Decimal, type Value } from "@moldau/connect";
 import { looksLikeTime, rankOf, successorOf } from "./ordered-offsets";
 import { fingerprintOf, offsetIn, type Page, pageOf, type PagePosition, type Response } from "./paging";
@@ -42,6 +46,7 @@ export class OrderedChain {
     private readonly settings: SourceSettings,
   ) {}
 
+  /** Requests the records after a position, and returns the unread ones from old to new. */
   async next(position: PagePosition): Promise<Page> {
     const { offset, from = offset } = position;
     const response = await this.api.request(from);
@@ -111,6 +116,7 @@ export class OrderedChain {
     let direction = 0;
     for (let url = response.nextUrl, last = first.at(-1)!; ;) {
       direction ||= await this.directionOf(first, pages.at(-1)!.items, from);
+      // Ascending pages have passed the offset, or descending pages have reached back before it.
       const isEnough = direction * compare(last, offset) > 0;
       if (isEnough || url === undefined || visited.has(url)) break;
       visited.add(url);
@@ -144,6 +150,7 @@ export class OrderedChain {
     return this.isAscending ? 1 : 0;
   }
 
+  /** Selects the unread records among the sorted items, and computes the position after each group of equal offsets. */
   private pageOf(items: readonly Item[], position: PagePosition): Page {
     const requested = position.from ?? position.offset;
     const isInclusive = items.some((item) => compare(item, requested) <= 0);
@@ -169,6 +176,7 @@ export class OrderedChain {
     return { records, next, hasMore: next.offset !== position.offset || (next.from ?? next.offset) !== requested };
   }
 
+  /** Returns the records at the latest offset that are not in `seen`. Without usable fingerprints, it skips them by their number. */
   private unreadOf(group: readonly Item[], { seen, skip }: PagePosition): Item[] {
     if (seen === undefined) return group.slice(skip);
     const counts = new Map<string, number>();

@@ -34,7 +34,10 @@ export interface Page {
   readonly hasShifted?: boolean;
 }
 
-/** @throws ConfigError */
+/**
+ * Extracts the records and the cursor from the body of a response.
+ * @throws ConfigError
+ */
 export function contentOf(body: Value, settings: SourceSettings): Pick<Response, "values" | "cursor"> {
   const key = "http.response.data.json.pointer";
   const data = at(body, settings[key]);
@@ -44,26 +47,40 @@ export function contentOf(body: Value, settings: SourceSettings): Pick<Response,
   return { values, cursor: pointer && textOf(at(body, pointer)) };
 }
 
-/** @throws ConfigError */
+/**
+ * Returns the unread records of a response, and the position of the next request.
+ * @throws ConfigError
+ */
 export function pageOf(response: Response, position: PagePosition, settings: SourceSettings): Page {
-  const [{ values }, { offset, skip }] = [response, position];
+  const { values } = response;
+  const { offset } = position;
   const mode = settings["http.offset.mode"];
 
   if (mode === "SNAPSHOT") {
     const next = { offset, skip: 0 };
     return { records: values.map((value) => ({ value, position: next })), next, hasMore: false };
   }
-  if (mode === "CURSOR_PAGINATION" || mode === "LINK_HEADER") {
-    const first = values.length > 0 ? fingerprintOf(values[0]!) : (position.first ?? "");
-    const hasShifted =
-      first !== (position.first ?? first) && values.some((each) => fingerprintOf(each) === position.first);
-    const records = values.map((value, i) => ({ value, position: { offset, skip: i + 1, first } })).slice(skip);
-    const cursor = response.nextUrl ?? (mode === "CURSOR_PAGINATION" ? response.cursor : undefined);
-    if (cursor && cursor !== offset) return { records, hasShifted, next: { offset: cursor, skip: 0 }, hasMore: true };
-    // The last page is requested again, because it may grow.
-    return { records, hasShifted, next: { offset, skip: Math.max(skip, values.length), first }, hasMore: false };
-  }
+  if (mode === "CURSOR_PAGINATION" || mode === "LINK_HEADER") return linkedPageOf(response, position, mode);
+  return pageByRecordOffsets(values, position, settings);
+}
 
+/** Handles the modes in which the response names the next page. */
+function linkedPageOf(response: Response, position: PagePosition, mode: "CURSOR_PAGINATION" | "LINK_HEADER"): Page {
+  const { values } = response;
+  const { offset, skip } = position;
+  const first = values.length > 0 ? fingerprintOf(values[0]!) : (position.first ?? "");
+  const hasShifted =
+    first !== (position.first ?? first) && values.some((each) => fingerprintOf(each) === position.first);
+  const records = values.map((value, i) => ({ value, position: { offset, skip: i + 1, first } })).slice(skip);
+  const cursor = response.nextUrl ?? (mode === "CURSOR_PAGINATION" ? response.cursor : undefined);
+  if (cursor && cursor !== offset) return { records, hasShifted, next: { offset: cursor, skip: 0 }, hasMore: true };
+  // The last page is requested again, because it may grow.
+  return { records, hasShifted, next: { offset, skip: Math.max(skip, values.length), first }, hasMore: false };
+}
+
+/** Handles the modes in which each record has an offset: a field for CHAINING, and its number for SIMPLE_INCREMENTING. */
+function pageByRecordOffsets(values: readonly Value[], { offset, skip }: PagePosition, settings: SourceSettings): Page {
+  const mode = settings["http.offset.mode"];
   const offsets = values.map((value, i) =>
     mode === "CHAINING" ? offsetIn(value, settings) : String(BigInt(offset) + BigInt(i + 1)),
   );

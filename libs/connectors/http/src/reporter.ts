@@ -1,4 +1,7 @@
-// The result topic and the error topic, with the keys and the headers of Confluent's Connect Reporter.
+/**
+ * Writes a *report* with the HTTP response for each record that the sink has sent: to the result topic after a success, and to
+ * the error topic after a rejection. The settings and the headers are those of Confluent's Connect Reporter.
+ */
 import { hasCode, KafkaError, topicNameProblem } from "@moldau/base";
 import {
   ConfigError,
@@ -81,7 +84,10 @@ export const reporterKeys = {
 type Settings = ConfigOf<typeof reporterKeys>;
 type Write = (reports: readonly Report[]) => Promise<void>;
 
-/** Release 0.3 rejected the name of a result topic. It ignored the other keys, so its connectors may lack the topics and ACLs. */
+/**
+ * Whether a report that cannot be written fails the task. Release 0.3 ignored the reporter keys, except that it rejected the
+ * name of a result topic. A connector without that name may therefore date from then, and lack the topics and ACLs.
+ */
 function isRequired(config: Settings): boolean {
   return config["reporter.required"] ?? Boolean(config["reporter.result.topic.name"]);
 }

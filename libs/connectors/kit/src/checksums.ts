@@ -82,8 +82,8 @@ function concat(dialect: Dialect, parts: readonly string[]): string {
 }
 
 /**
- * Returns the SQL that encodes a column for the checksum. Text is preceded by its length, because only text can contain the
- * separator.
+ * Returns the SQL that encodes a column for the checksum: `42,` for a number, `t3:abc,` for text, `xff00,` for bytes, and `~,`
+ * for NULL. Text is preceded by its length, because only text can contain the separator.
  */
 function fieldOf(dialect: Dialect, column: SummedColumn): string {
   const form = formOf(dialect, column);

@@ -15,7 +15,10 @@ import { logicalText, type LogicalType, logicalTypeOf } from "@moldau/rows";
 
 const cachedType = cachedBySchema((schema: Schema): LogicalType | null => logicalTypeOf(schema) ?? null);
 
-/** A date equals its midnight, an instant its time in UTC, and 12.50 equals 12.5 unless the type keeps the scale. */
+/**
+ * Returns the canonical text of a value. A date equals its midnight, an instant its time in UTC, and 12.50 equals 12.5 unless
+ * the type keeps the scale.
+ */
 export function comparableText(value: Value, schema: Schema | undefined): string | null {
   if (value === null) return null;
   const type = schema && cachedType(schema);

@@ -31,23 +31,27 @@ export function inField<T>(path: string, work: () => T): T {
   }
 }
 
+/**
+ * Returns a function that compiles and caches the conversion of a schema. `rule` is applied to each logical type in it, and
+ * parts without a converted field are passed through.
+ */
 export function conversionsBy(rule: TypeRule): (schema: Schema) => RecordConversion {
   return cachedBySchema((root: Schema) => {
     const fields: string[] = [];
     const compile = (schema: Schema, path: string): Conversion => {
       const countBefore = fields.length;
       const type = inField(path, () => logicalTypeOf(schema));
-      const own = type && rule(type, schema);
-      if (own) fields.push(path || "value");
-      const present =
-        own ?? ofContainer(schema, (inner, name) => compile(inner, [path, name].filter(Boolean).join(".")));
-      if (!present || fields.length === countBefore) return { schema, convert: (value) => value };
+      const ofLogicalType = type && rule(type, schema);
+      if (ofLogicalType) fields.push(path || "value");
+      const conversion =
+        ofLogicalType ?? ofContainer(schema, (inner, name) => compile(inner, [path, name].filter(Boolean).join(".")));
+      if (!conversion || fields.length === countBefore) return { schema, convert: (value) => value };
       const convert = (given: Value): Value => {
         const value = given ?? (schema.optional ? null : (schema.defaultValue ?? null));
-        return value === null ? null : inField(path, () => present.convert(value));
+        return value === null ? null : inField(path, () => conversion.convert(value));
       };
       const { optional, doc } = schema;
-      return { schema: { ...present.schema, optional, doc, defaultValue: defaultOf(schema, convert) }, convert };
+      return { schema: { ...conversion.schema, optional, doc, defaultValue: defaultOf(schema, convert) }, convert };
     };
     return { fields, ...compile(root, "") };
   });

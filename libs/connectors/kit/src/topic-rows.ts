@@ -1,5 +1,9 @@
-// Computes the rows that a reader of change events ends up with, even if the table's columns have changed between the events. A
-// cell is a column's value as comparable text, or one of the two placeholders below.
+/**
+ * Computes the rows that a reader of a table's change events ends up with, so that they can be compared with the table. The
+ * table's columns may have changed between the events. The caller passes each event to `follow`, and afterwards each remaining
+ * cell to `settle`. A *cell* is a column's value as comparable text, or one of the two markers below for an event that lacks
+ * the column.
+ */
 import { cachedBySchema, type ConnectRecord, type Field, isStruct, type Schema, type Struct } from "@moldau/connect";
 import { comparableText } from "./comparable-text";
 

@@ -1,4 +1,7 @@
-// PostgreSQL does not log a large value that an update did not change. This is how a change event marks such a value.
+/**
+ * PostgreSQL does not log a large (TOAST) value that an update did not change. The change event then has a placeholder in that
+ * field, as in Debezium, and a header that names the field. This module writes and recognizes both.
+ */
 import { createHash } from "node:crypto";
 import { type ConnectRecord, type Header, isMap, isStruct, type Schema, Schemas, type Value } from "@moldau/connect";
 
@@ -63,7 +66,7 @@ export class Placeholder {
     this.fragments = [JSON.stringify(this.text).slice(1, -1), this.texts[1]!, this.numbers.join(), this.uuid];
   }
 
-  /** Returns null if the schema cannot hold a placeholder. */
+  /** Returns the placeholder's form for a field with this schema, or null if the schema cannot hold one. */
   in(schema: Schema): Value {
     if (schema.type === "string") return this.text;
     if (schema.type === "bytes") return schema.name === undefined ? this.bytes : null;

@@ -1,5 +1,8 @@
-// Handles the placeholders of unavailable values for a sink that writes whole records. Such a sink has no earlier value to use
-// instead.
+/**
+ * PostgreSQL does not log a large (TOAST) value that an update left unchanged, so the change event has a placeholder instead.
+ * A sink that writes whole records has no earlier value to use. It rejects such a record, omits the field or keeps the
+ * placeholder.
+ */
 import { BoundedMap } from "@moldau/base";
 import {
   cachedBySchema,
@@ -33,7 +36,10 @@ export const unavailableValueKeys = {
 const WRAPPERS = ["before", "after", "payload"];
 const SCHEMAS_MAX = 100;
 
-/** Returns a function that returns a complete record as it is. That function throws a `DataError`. */
+/**
+ * Returns a function that applies `behavior.on.unavailable.values` to a record. It leaves complete records unchanged, and
+ * throws a `DataError` for `fail`.
+ */
 export function withoutPlaceholders({
   config,
   log,
@@ -87,7 +93,8 @@ function parsed(text: string): Value {
 }
 
 function isWrapper(has: (name: string) => boolean): boolean {
-  return (has("op") && has("after")) || (has("schema") && has("payload"));
+  const isChangeEvent = has("op") && has("after");
+  return isChangeEvent || (has("schema") && has("payload"));
 }
 
 function rowOf(value: Struct): Struct {

@@ -34,6 +34,10 @@ export class ChunkWindow {
     return records;
   }
 
+  /**
+   * Drops the row that the event supersedes. If the event lacks large values, the row takes the values that the event has
+   * instead.
+   */
   observe(event: SourceRecord): void {
     const { topic, keyFields } = this.chunk.events.layout;
     if (event.topic !== topic || event.value === null) return;

@@ -46,6 +46,7 @@ export interface Chunk {
   summed?(): SummedSource;
 }
 
+/** A table whose checksums the database computes, so that a comparison can skip equal ranges of keys without reading them. */
 export interface SummedSource extends Omit<SummedTable, "keys"> {
   /** The names of the columns by which the rows are read. */
   readonly order: readonly string[];
@@ -93,6 +94,7 @@ export async function tableRecords(
       `The connector captures no table ${name}. ${nearest ? `Did you mean ${nearest}?` : "Check its table.include.list."}`,
     );
   }
+  // An empty chunk describes the table.
   const first = (await source.read({ table, rowsMax: 0 }))!;
   const summed = first.summed?.();
   const keyed = summed && { ...summed, keys: summed.order.map((each) => summed.columns.get(each)!) };
@@ -126,6 +128,7 @@ function checksumsOf(table: SummedSource & SummedTable, { events }: Chunk): Tabl
   };
 }
 
+/** Returns a record with dummy values, which shows the table's schemas even if the table is empty. */
 function exampleOf({ events, source }: Chunk): SourceRecord {
   const row: Value[] = [];
   for (const { index, schema } of [...events.layout.keyFields, ...events.layout.valueFields])

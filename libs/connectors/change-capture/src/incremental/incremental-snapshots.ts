@@ -1,5 +1,8 @@
 // Reads tables while the stream goes on. It follows DBLog (Andreakis and Papapanagiotou, 2020), with positions of the log
-// as watermarks, so it writes nothing to the database.
+// as watermarks, so it writes nothing to the database. Requests form a queue, and the first table is read in chunks.
+//
+// A capture (a connector that keeps each topic equal to its table) also requests snapshots itself, to repair a topic. Its
+// comparison yields a *difference*: only the rows that differ are written, and then the keys that the table lacks are deleted.
 //
 //   idle → catching-up       a table is requested
 //   catching-up → ready      the stream has passed the time of the request, and with it the events of older schemas
@@ -60,8 +63,11 @@ export class IncrementalSnapshots<P> {
   private readDueMs = 0;
   /** How long the stream has waited for the last chunk. */
   private lastReadMs = 0;
-  /** What a capture's comparisons have found and its snapshots have yet to repair, by table. */
-  private readonly differences = new Map<string, TopicDifference & { showsColumns: boolean }>();
+  /**
+   * What a capture's comparisons have found and its snapshots have yet to repair, by table. With `needsExampleRow`, one row is
+   * written even if it does not differ, so that sinks learn of new columns.
+   */
+  private readonly differences = new Map<string, TopicDifference & { needsExampleRow: boolean }>();
   /**
    * Set after a restart, which can repeat events or continue within a transaction. No commit is marked until the stream has
    * passed `until`.
@@ -83,7 +89,7 @@ export class IncrementalSnapshots<P> {
         if (difference)
           this.differences.set(qualifiedName(table), {
             ...difference,
-            showsColumns: capture.states.repairs!.lacksColumns(table),
+            needsExampleRow: capture.states.repairs!.lacksColumns(table),
           });
         this.request(table, { kind });
       },
@@ -169,7 +175,11 @@ export class IncrementalSnapshots<P> {
     }
   }
 
-  /** Call it between transactions, when all batches so far have been yielded. It returns when it needs the stream. */
+  /**
+   * Handles signals, and advances the checks and the first request until they need the stream. Call it between transactions,
+   * when all batches so far have been yielded. A `checkpoint` carries only the stream's offset, with which the progress is
+   * stored.
+   */
   async *advance(checkpoint: Checkpoint, hasReached: (position: P) => boolean): AsyncGenerator<SourceItem[]> {
     const { work, source, replay } = this;
     if (replay && hasReached((replay.until ??= await source.endOfLog()))) {
@@ -228,19 +238,14 @@ export class IncrementalSnapshots<P> {
     const [name, difference] = [qualifiedName(request.table), this.differenceOf(request)];
     const records: SourceItem[] = [];
     for (const record of window.records)
-      if (request.kind !== "difference" || difference!.showsColumns || (await difference!.includes(record))) {
-        if (difference) difference.showsColumns = false;
+      if (request.kind !== "difference" || difference!.needsExampleRow || (await difference!.includes(record))) {
+        if (difference) difference.needsExampleRow = false;
         records.push(record);
       }
     this.recordProgress(request, window);
     // A user's snapshot of a capture also removes surplus rows.
-    if (
-      this.context.tableTopics &&
-      !difference &&
-      window.chunk.next === undefined &&
-      isWhole(request) &&
-      request.kind !== "initial"
-    )
+    const endsTable = window.chunk.next === undefined && isWhole(request);
+    if (this.context.tableTopics && !difference && endsTable && request.kind !== "initial")
       this.capture.states.suspect(name, { cause: `${name} was read again`, reach: "removed" });
     yield [...records, checkpoint];
     if (difference === undefined || window.chunk.next !== undefined) return;

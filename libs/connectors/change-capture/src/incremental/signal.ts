@@ -10,7 +10,11 @@ export type Signal =
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** In a row of the signal table, `data` is text. @throws ConfigError */
+/**
+ * Parses a signal, which is a command to a running connector. Its `data` is an object, or JSON text if it comes from a row of
+ * the signal table.
+ * @throws ConfigError
+ */
 export function parseSignal(json: string): Signal {
   const { type, data: given } = objectOf(json);
   const data = objectOf(given || {});
@@ -63,16 +67,16 @@ function objectOf(given: unknown): Fields {
   throw new ConfigError("A signal and its data must be JSON objects.");
 }
 
-/** The condition is put between parentheses, and must not be able to leave them. */
+/** Checks a filter against SQL injection. It will be put between parentheses, and must not be able to close them or to hide text. */
 function conditionOf(filter: unknown): string {
   if (typeof filter === "string" && !filter.includes("\\")) {
-    const bare = filter.replace(/'[^']*'|"[\w ]*"|`[\w ]*`/g, "x");
+    const withoutQuoted = filter.replace(/'[^']*'|"[\w ]*"|`[\w ]*`/g, "x");
     let depth = 0;
-    const isNested = (bare.match(/[()]/g) ?? []).every((each) => {
+    const isNested = (withoutQuoted.match(/[()]/g) ?? []).every((each) => {
       depth += each === "(" ? 1 : -1;
       return depth >= 0;
     });
-    if (isNested && depth === 0 && !/['"`;$#]|--|\/\*/.test(bare)) return filter;
+    if (isNested && depth === 0 && !/['"`;$#]|--|\/\*/.test(withoutQuoted)) return filter;
   }
   throw new ConfigError("A filter must be one SQL condition, without comments, backslashes and dollar quotes.");
 }

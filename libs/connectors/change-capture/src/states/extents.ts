@@ -1,8 +1,12 @@
-// Tracks the causes of a capture's suspicions (see table-states.ts). The causes determine the extent, which is the part of a
-// table that a check must read. They are not stored: after a restart, each table under suspicion is compared as a whole.
-//
-// The deletion of a parent row puts all tables that its foreign keys reach under suspicion. At first, the rows to look for are
-// known only for the child tables. The check of a child finds the rows for the grandchildren, whose checks wait for it.
+/**
+ * Decides how much of a suspect table a check must compare with its topic. That part is the *extent*, and it follows from the
+ * *causes* of the suspicion. Causes are not stored: after a restart, each suspect table is compared as a whole.
+ *
+ * MySQL logs no events for the actions of foreign keys. If a row of `customers` is deleted, `orders` and `order_lines`
+ * therefore become suspect. The cause for `orders` has a *reference*, such as customer_id = 7, and only those rows are
+ * compared. Its check finds the deleted orders, which become the references for `order_lines`. The check of that table waits
+ * until then.
+ */
 import type { Extent, Reference, Struct, Value } from "@moldau/connect";
 
 /** A foreign key with an action. Tables have their qualified names. */
@@ -115,7 +119,7 @@ export function descendantsOf(name: string, links: Iterable<Pick<Link, "child" |
   return found;
 }
 
-/** Causes of different kinds need the whole table. */
+/** Returns the table's entry, and creates it if needed. Causes of different kinds merge to `unknown`, which needs the whole table. */
 function causesIn(all: Map<string, Causes>, name: string, kind: Cause["kind"]): Causes {
   const causes = all.get(name) ?? { kind, references: new Map(), links: new Set(), depth: 0 };
   if (causes.kind !== kind) causes.kind = "unknown";
@@ -123,6 +127,7 @@ function causesIn(all: Map<string, Causes>, name: string, kind: Cause["kind"]): 
   return causes;
 }
 
+/** Merges more causes into an entry. Too many values, or too deep a cascade, make it `unknown`. */
 function extend(causes: Causes, more: { references: Iterable<Reference>; links: Iterable<Link>; depth: number }): void {
   for (const link of more.links) causes.links.add(link);
   causes.depth = Math.max(causes.depth, more.depth);

@@ -1,5 +1,9 @@
-// The part of the table states (see table-states.ts) that only a capture has. A capture keeps its topics equal to its tables:
-// every suspicion ends with a comparison, and every difference ends with a repair.
+/**
+ * The part of the table states (see table-states.ts) that only a capture has. A capture is a source connector that keeps its
+ * topics equal to its tables. A table is *suspect* when its rows may have changed without events. A *check* then compares the
+ * table with its topic, between `beginCheck` and `endCheck`. `judge` turns a difference into a *repair*, which is an
+ * incremental snapshot, and the table is *stale* until `noteRepaired`.
+ */
 import { type Extent, reportIncident, type Struct, type TopicDifference } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
 import { sharedTopics, tableTopic } from "../names";
@@ -26,10 +30,11 @@ interface Tables {
 }
 
 export class Repairs {
-  private shared: { of?: ReadonlyMap<string, string>; texts: ReadonlyMap<string, string> } = { texts: new Map() };
+  /** The result of `sharingTables`, and the map of topics for which it was computed. */
+  private sharingCache: { of?: ReadonlyMap<string, string>; texts: ReadonlyMap<string, string> } = { texts: new Map() };
   private readonly extents = new Extents();
   /** The tables whose rows will all be written again, and of which no row has been read for that yet. */
-  private readonly unread = new Set<string>();
+  private readonly awaitingRewrite = new Set<string>();
 
   constructor(
     private readonly context: StatesContext,
@@ -41,7 +46,7 @@ export class Repairs {
 
   /** Returns false if the cause needs no check, because a repair that is about to begin covers it. */
   noteCause(name: string, cause: Cause): boolean {
-    if (cause.kind === "new-columns" && this.unread.has(name)) return false;
+    if (cause.kind === "new-columns" && this.awaitingRewrite.has(name)) return false;
     this.extents.add(name, cause);
     return true;
   }
@@ -59,11 +64,11 @@ export class Repairs {
   }
 
   noteChunkRead(name: string): void {
-    this.unread.delete(name);
+    this.awaitingRewrite.delete(name);
   }
 
   noteAbsent(name: string): void {
-    this.unread.delete(name);
+    this.awaitingRewrite.delete(name);
     this.suspectReached(name, this.extents.drop(name));
   }
 
@@ -95,11 +100,11 @@ export class Repairs {
   /** Returns the tables that share a topic. No repair can fix that, so they are stale until each has its own topic. */
   sharingTables(): ReadonlyMap<string, string> {
     const topics = this.states.topicsOfTables();
-    if (this.shared.of !== topics) {
+    if (this.sharingCache.of !== topics) {
       const tables = [...topics.keys()].map((name) => this.states.tableOf(name));
-      this.shared = { of: topics, texts: sharedTopics(this.context.config, tables) };
+      this.sharingCache = { of: topics, texts: sharedTopics(this.context.config, tables) };
     }
-    return this.shared.texts;
+    return this.sharingCache.texts;
   }
 
   /** Sinks give a new column's default to the older rows. Other readers need events, which only a capture writes. */
@@ -160,8 +165,8 @@ export class Repairs {
     name: string,
     { extent, referring }: { extent: Extent | undefined; referring: readonly Struct[] | undefined },
   ): void {
-    if (extent?.kind === "new-columns" && this.entries.get(name)?.staleBecause) this.unread.add(name);
-    else this.unread.delete(name);
+    if (extent?.kind === "new-columns" && this.entries.get(name)?.staleBecause) this.awaitingRewrite.add(name);
+    else this.awaitingRewrite.delete(name);
     this.suspectReached(name, this.extents.end(name, referring));
   }
 

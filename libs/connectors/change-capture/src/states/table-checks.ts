@@ -1,4 +1,5 @@
-// Compares the tables under suspicion (see table-states.ts) with their topics, one at a time, while the stream goes on.
+// Compares the tables under suspicion with their topics, one at a time, while the stream goes on. A table is under suspicion when
+// its rows may have changed without events, as in a migration (see table-states.ts). `P` is a position in the database's log.
 //
 //   idle → catching-up          a table is under suspicion
 //   catching-up → comparing     the stream has passed that time, and with it the updates with which a migration fills a column
@@ -25,7 +26,7 @@ interface Check<P> {
 }
 
 const EQUAL: TopicComparison = { stale: 0, surplus: 0, isOrdered: true };
-/** Under a constant series of suspicions, the last comparison counts. */
+/** If a table keeps becoming suspect during its comparison, the result is accepted after this many repeats. */
 const REPEATS_MAX = 3;
 /** Under frequent suspicions, comparisons and repairs read a table for at most a quarter of the time. */
 const REST_PER_WORK = 3;
@@ -35,7 +36,7 @@ export class TableChecks<P> {
   private check: Check<P> | undefined;
   /** By table: when the comparison with an unfinished repair started, and when the rest period after that repair ends. */
   private readonly startedMs = new Map<string, number>();
-  private readonly restedMs = new Map<string, number>();
+  private readonly restEndsMs = new Map<string, number>();
   /** The tables that were locked at their turn. They get another turn when no other table is under suspicion. */
   private readonly passedOver = new Set<string>();
   private lockTestDueMs = 0;
@@ -84,7 +85,7 @@ export class TableChecks<P> {
 
   private nextSuspicion(except?: string) {
     return this.states.nextSuspicion(
-      (name) => performance.now() < (this.restedMs.get(name) ?? 0),
+      (name) => performance.now() < (this.restEndsMs.get(name) ?? 0),
       (name) => name === except || this.passedOver.has(name) || this.states.repairs?.awaitsParent(name) === true,
     );
   }
@@ -104,7 +105,7 @@ export class TableChecks<P> {
     for (const [name, startedMs] of this.startedMs) {
       if (this.states.isBeingRead(name)) continue;
       const nowMs = performance.now();
-      this.restedMs.set(name, nowMs + REST_PER_WORK * (nowMs - startedMs));
+      this.restEndsMs.set(name, nowMs + REST_PER_WORK * (nowMs - startedMs));
       this.startedMs.delete(name);
     }
   }
@@ -116,7 +117,7 @@ export class TableChecks<P> {
     check.suspicion = states.suspicionOf(name) ?? check.suspicion;
     check.extent = states.repairs?.beginCheck(name, { hasEvents: states.hasEvents(name) });
     if (context.tableTopics)
-      this.follow(
+      this.awaitComparison(
         check,
         context.tableTopics
           .compare(name, { includesAll: states.repairs!.needsAllRows(name), extent: check.extent })
@@ -125,13 +126,13 @@ export class TableChecks<P> {
     else if (check.suspicion.reach === "changed" && states.hasEvents(name) === false) check.result = { found: EQUAL };
     else if (context.compareTable === undefined) check.result = { found: undefined };
     else
-      this.follow(
+      this.awaitComparison(
         check,
         context.compareTable(name).then((found) => ({ found })),
       );
   }
 
-  private follow(check: Check<P>, comparison: Promise<Exclude<Check<P>["result"], string>>): void {
+  private awaitComparison(check: Check<P>, comparison: Promise<Exclude<Check<P>["result"], string>>): void {
     check.result = "pending";
     void comparison
       .catch(({ message }: Error) => {
@@ -144,7 +145,7 @@ export class TableChecks<P> {
       });
   }
 
-  /** A repair does no harm after a later suspicion, so it never waits for another comparison. */
+  /** Ends the check of a capture. A repair does no harm after a later suspicion, so it never waits for another comparison. */
   private concludeDifference({ name, suspicion, extent }: Check<P>, difference: TopicDifference | undefined): void {
     const { states } = this;
     const latest = states.suspicionOf(name);
@@ -156,6 +157,7 @@ export class TableChecks<P> {
     if (latest !== suspicion) states.renewSuspicion(name, latest);
   }
 
+  /** Ends the check of a connector that is not a capture. If the table became suspect again meanwhile, it is compared again. */
   private async conclude({ name, suspicion, repeats }: Check<P>, found: TopicComparison | undefined): Promise<void> {
     const { states } = this;
     const latest = states.suspicionOf(name);

@@ -1,5 +1,7 @@
-// Whether the topic of each table still describes its rows. Databases log no rows for DDL, and the catalog does not show what
-// a statement did to them, so a migration is only a suspicion until the table has been compared with its topic.
+// Tracks whether the topic of each captured table still describes the table's rows. Databases log no rows for DDL, and the catalog
+// does not show what a statement did to them. A migration therefore only raises a *suspicion*, until the table has been compared
+// with its topic. *Stale* rows are missing or outdated in the topic, and *surplus* rows are in the topic but no longer in the table.
+// A *copy* is a table that a sink writes from the topic.
 //
 //   SNAPSHOTTING → IN_SYNC        the table has been read
 //   IN_SYNC → CHECKING            rows may have changed without events
@@ -15,13 +17,14 @@ import { snapshotCommand } from "./incidents";
 import { type Repair, Repairs } from "./repairs";
 import { badRowText, type StatesContext, type Suspicion, TableEntries } from "./table-entries";
 
+/** What a migration may have done to rows, from the mildest to the worst. Merged suspicions keep the worst. */
 const REACHES: readonly Suspicion["reach"][] = ["changed", "added", "removed"];
 /**
  * This state key is set if the connector has recorded since its first start which tables have events. Earlier releases and
  * Debezium did not record that.
  */
 const KNOWS_EVENTS = "knows-events";
-/** An application usually writes a new column soon. */
+/** The delay of the warning about a new column that no event has yet. An application usually writes the column soon. */
 const NEW_COLUMN_GRACE_MS = 30_000;
 
 export class TableStates {
@@ -32,8 +35,8 @@ export class TableStates {
   /** The number of rows read so far, by unfinished table: `unread` for the initial snapshot, `requested` for incremental ones. */
   private unread = new Map<string, number>();
   private requested: ReadonlyMap<string, number> = new Map();
-  /** The tables that have no events, unless this task's snapshot finds rows in them. */
-  private presumed = new Set<string>();
+  /** The tables that were marked as having events only because the snapshot will read them. An empty table loses the mark. */
+  private presumedToHaveEvents = new Set<string>();
   private readonly skipped = new Set<string>();
   /** The tables whose changes the database does not send, each with the reason. */
   private unstreamed: ReadonlyMap<string, string> = new Map();
@@ -98,8 +101,8 @@ export class TableStates {
     this.unread = new Map(unread.map((table) => [qualifiedName(table), 0]));
     this.isPublished = true;
     // Rows of these tables can reach Kafka before another offset is stored, so the tables are presumed to have events.
-    this.presumed = new Set([...this.unread.keys()].filter((name) => this.hasEvents(name) === false));
-    for (const name of this.presumed) this.context.state?.set(`has-events:${name}`, "true");
+    this.presumedToHaveEvents = new Set([...this.unread.keys()].filter((name) => this.hasEvents(name) === false));
+    for (const name of this.presumedToHaveEvents) this.context.state?.set(`has-events:${name}`, "true");
     this.context.reportTables?.(() =>
       [...this.tables.keys()].sort().map((name) => ({ ...this.statusOf(name), ...this.revisionOf(name) })),
     );
@@ -108,7 +111,7 @@ export class TableStates {
   /** The progress of the initial snapshot. */
   noteRead(table: TableId, rows: number | "all"): void {
     const name = qualifiedName(table);
-    if (rows === "all" && this.presumed.has(name) && this.unread.get(name) === 0)
+    if (rows === "all" && this.presumedToHaveEvents.has(name) && this.unread.get(name) === 0)
       this.context.state?.set(`has-events:${name}`, null);
     if (rows === "all") this.unread.delete(name);
     else this.unread.set(name, (this.unread.get(name) ?? 0) + rows);
@@ -259,7 +262,10 @@ export class TableStates {
     return this.requested.has(name) ? undefined : this.entries.get(name)?.suspicion;
   }
 
-  /** Ends a suspicion. `found` is undefined if the table could not be compared. */
+  /**
+   * Ends a suspicion with the result of the comparison, reports stale and surplus rows, and returns the snapshot that repairs
+   * them, if any. `found` is undefined if the table could not be compared.
+   */
   judge(name: string, found: TopicComparison | undefined): Repair | undefined {
     const { log, config, properties } = this.context;
     const { cause, reach, isUnlikely, wasEmptied, isOnlyRemoval } = this.entries.get(name)!.suspicion!;
@@ -273,12 +279,14 @@ export class TableStates {
     // Other causes, such as skipped.operations, also leave rows in a topic.
     const mayHaveSurplus =
       reach === "removed" && (surplus === undefined ? !isUnlikely : surplus > 0) && this.hasEvents(name) !== false;
+    // A replacement also removes the surplus rows. It needs truncate events, and a topic whose records have one order.
     const mayReplace =
       this.repairsItself &&
       !config["skipped.operations"].includes("t") &&
       (found?.isOrdered ?? properties["topic.creation.default.partitions"] === "1");
     const isReplaced = mayHaveSurplus && mayReplace;
-    if (mayHaveSurplus && !isReplaced && (found || wasEmptied || this.repairsItself)) {
+    const reportsSurplus = found || wasEmptied || this.repairsItself;
+    if (mayHaveSurplus && !isReplaced && reportsSurplus) {
       const message = `${cause}. The topic and its copies ${surplus ? `have ${surplus}` : "may have"} rows that the table no longer has.`;
       this.reportSurplus(name, { message });
     }

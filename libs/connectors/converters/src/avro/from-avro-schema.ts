@@ -28,6 +28,10 @@ type NonUnion = Exclude<AvroSchema, UnionSchema>;
 
 const same = (json: Value) => json;
 
+/**
+ * Translates Avro schemas into *bindings*: the equivalent Connect schema, and a function that converts values to it. The input
+ * is Avro's JSON encoding, in which a union's value is wrapped in its branch's name, as in `{"string": "a"}`.
+ */
 export class AvroBindings {
   /** The bindings by schema. An entry is undefined while its schema is being bound, which reveals recursion. */
   private readonly known = new Map<AvroSchema, AvroBinding | undefined>();
@@ -52,6 +56,10 @@ export class AvroBindings {
     return { read, schema: defaultValue === null ? schema : { ...schema, defaultValue } };
   }
 
+  /**
+   * A union of null and one type becomes an optional schema. Any other union becomes a struct with an optional field for each
+   * branch.
+   */
   private ofUnion({ branches }: UnionSchema): AvroBinding {
     const members = branches
       .filter(({ type }) => type !== "null")
@@ -79,6 +87,7 @@ export class AvroBindings {
     };
   }
 
+  /** Applies the `connect.*` properties, in which a converter has stored what Avro's types lack. */
   private withMetadata(avro: NonUnion): AvroBinding {
     const extra = (key: string) => valueOf(avro.extra.get(key) ?? null);
     const [name, version, doc, parameters] = ["name", "version", "doc", "parameters"].map((key) =>

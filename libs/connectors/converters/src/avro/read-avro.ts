@@ -1,5 +1,8 @@
-// Compiles a function that reads the usual shapes of rows straight into Connect's values. The general way, through Avro's JSON
-// encoding, takes several times as long. It remains for all other schemas, and explains why a record is invalid.
+/**
+ * A fast path for reading Avro. It compiles a function that reads records of primitives, decimals and nullable fields straight
+ * into Connect's values. The general way, through Avro's JSON encoding (from-avro-schema.ts), takes several times as long. It
+ * handles all other schemas, and reads an invalid record again to explain the error.
+ */
 import type { AvroSchema, RecordSchema } from "@moldau/avro";
 import { Decimal, LogicalNames, type StructSchema, type Value } from "@moldau/connect";
 import { fromTwosComplement, shortestFloat } from "@moldau/rows";
@@ -121,8 +124,8 @@ class ReaderCompiler {
   }
 
   /**
-   * Generates the code that reads a record. An object literal is several times faster than assignments in a loop. Names
-   * enter the code only as JSON strings.
+   * Generates the code that reads a record, such as `(input) => ({ "id": read0(input), "name": read1(input) })`. An object
+   * literal is several times faster than assignments in a loop. Names enter the code only as JSON strings.
    */
   private recordReader(avro: RecordSchema, { fields }: StructSchema): Read {
     const readers = avro.fields.map(({ schema }) => this.reader(schema));

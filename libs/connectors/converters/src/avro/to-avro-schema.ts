@@ -56,6 +56,7 @@ class AvroSchemaBuilder {
     const base = this.baseOf(schema);
     if (typeof base === "string") return base;
     const type = { ...base, ...this.metadataOf(schema), ...logicalTypeOf(schema) };
+    // Without further properties, `{"type": "int"}` is written as `"int"`.
     return Object.keys(type).length === 1 ? (type as Struct).type! : type;
   }
 
@@ -98,6 +99,7 @@ class AvroSchemaBuilder {
     return this.named("record", name, identity, () => ({ fields: schema.fields.map((field) => this.fieldOf(field)) }));
   }
 
+  /** Returns the name for a struct without one. Equal structs share a name, and different ones are numbered. */
   private generatedName(stem: string, identity: string): string {
     const known = this.generatedNames.get(stem + identity);
     if (known !== undefined) return known;
@@ -107,6 +109,7 @@ class AvroSchemaBuilder {
     return name;
   }
 
+  /** Defines a named type, or returns its full name if it is already defined. `identity` is the type's content as text. */
   private named(type: string, given: string, identity: string, content: () => Struct): Struct | string {
     const path = given.split(".").map((part) => this.nameOf(part));
     const full = path.join(".");

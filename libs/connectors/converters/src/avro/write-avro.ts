@@ -171,7 +171,11 @@ class AvroCompiler {
   }
 }
 
-/** Reading the fields by their names is several times faster than a loop. Names enter the code only as JSON strings. */
+/**
+ * Generates the writer of a record, because reading the fields by their names is several times faster than a loop. Names enter
+ * the code only as JSON strings. The step for the field `id` is:
+ * `at = 0; write0(out, isPlain ? struct["id"] ?? null : fieldOf(struct, "id"));`
+ */
 function fieldsWriter(fields: readonly { name: string; write: Write }[]): Write {
   const steps = fields.map(({ name }, index) => {
     const text = JSON.stringify(name);
@@ -192,6 +196,7 @@ function fieldsWriter(fields: readonly { name: string; write: Write }[]): Write 
   return create(tools, ...fields.map(({ write }) => write)) as Write;
 }
 
+/** Writes an array or a map in Avro's encoding: one block with a count and all items, and then a count of zero. */
 function blocks<T>(itemsOf: (value: Value) => readonly T[], write: (out: ByteWriter, item: T) => void): Write {
   return (out, value) => {
     const items = itemsOf(value);

@@ -17,21 +17,24 @@ const PRIMITIVES: Readonly<Record<string, readonly PrimitiveType[]>> = {
 /** References can make a short text describe a huge tree. */
 const NODES_MAX = 10_000;
 
-/** Returns undefined if the schema is recursive, uses `allOf`, or has a part that accepts any value. */
+/**
+ * Translates a JSON Schema, with the `connect.*` keywords of Confluent's converter. Returns undefined if Connect's types
+ * cannot describe it: if it is recursive, uses `allOf`, or has a part that accepts any value.
+ */
 export function connectSchemaOf(
   { schema, references = [] }: SchemaSource,
   readerOf: (schema: Schema) => Read,
 ): Schema | undefined {
   const documents = new Map(references.map((each) => [each.name, parseJson(each.schema)]));
   const root = parseJson(schema.replace(/^\uFEFF/, ""));
-  const open = new Set<Struct>();
+  const ancestors = new Set<Struct>();
   let nodes = 0;
 
   function convert(node: Value | undefined, document: Value): Schema {
-    if (!isStruct(node) || open.has(node) || node.allOf !== undefined || ++nodes > NODES_MAX) throw new Untyped();
-    open.add(node);
+    if (!isStruct(node) || ancestors.has(node) || node.allOf !== undefined || ++nodes > NODES_MAX) throw new Untyped();
+    ancestors.add(node);
     const base = { ...baseOf(node, document), ...optionsOf(node) };
-    open.delete(node);
+    ancestors.delete(node);
     if (base.name === LogicalNames.decimal && base.parameters?.scale === undefined) throw new Untyped();
     return { ...base, ...defaultOf(base, node.default ?? null) };
   }
@@ -46,7 +49,8 @@ export function connectSchemaOf(
   }
 
   function baseOf(node: Struct, document: Value): Schema {
-    if (typeof node.$ref === "string") return follow(node.$ref, document);
+    if (typeof node.$ref === "string") return resolveReference(node.$ref, document);
+    // A list of types, such as ["string", "null"], is a union like `oneOf` and `anyOf`.
     const listed = Array.isArray(node.type)
       ? (node.type as Value[]).map((type): Struct => ({ ...node, type, default: null }))
       : undefined;
@@ -77,6 +81,7 @@ export function connectSchemaOf(
       const index = (property as Struct)["connect.index"];
       // A schema from Connect has no `required`, and marks its optional fields as nullable.
       const isRequired = typeof index === "number" || required.includes(name);
+      // Fields without `connect.index` come last.
       return { name, schema: isRequired ? schema : { ...schema, optional: true }, index: Number(index ?? NODES_MAX) };
     });
     return Schemas.struct(fields.sort((a, b) => a.index - b.index).map(({ name, schema }) => ({ name, schema })));
@@ -95,7 +100,7 @@ export function connectSchemaOf(
     return Schemas.struct(fields, { name: ONE_OF, ...optional });
   }
 
-  function follow(reference: string, document: Value): Schema {
+  function resolveReference(reference: string, document: Value): Schema {
     const [name = "", pointer = ""] = reference.split("#");
     const target = name === "" ? document : documents.get(name);
     if (target === undefined || !/^(?:\/|$)/.test(pointer)) throw new Untyped();

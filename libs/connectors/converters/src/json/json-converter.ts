@@ -57,9 +57,10 @@ interface JsonOptions extends JsonDialect {
 
 const START = '{"schema":';
 const PAYLOAD = ',"payload":';
-const END = "}".charCodeAt(0);
+const CLOSING_BRACE = "}".charCodeAt(0);
 const CACHED_CHARACTERS_MAX = 4 << 20;
 
+/** Converts between values and JSON. With `schemas.enable`, each record is an *envelope*: `{"schema":…,"payload":…}`. */
 export class JsonConverter implements Converter {
   private readonly out = new JsonOutput();
   private readonly readerOf;
@@ -69,6 +70,7 @@ export class JsonConverter implements Converter {
   /** The schemas, by their text. A sink's caches depend on getting the same object for the same schema. */
   private readonly schemas = new Map<string, Schema>();
   private cachedCharacters = 0;
+  /** The bytes before the payload in the last envelope that was read, and their schema. */
   private last: { readonly prefix: Buffer; readonly schema: Schema } | undefined;
 
   constructor(private readonly options: JsonOptions) {
@@ -105,7 +107,7 @@ export class JsonConverter implements Converter {
    * record is laid out as JsonConverter writes it, only the payload is parsed.
    */
   private readUsualEnvelope(bytes: Buffer): SchemaAndValue | undefined {
-    if (bytes[bytes.length - 1] !== END) return undefined;
+    if (bytes[bytes.length - 1] !== CLOSING_BRACE) return undefined;
     let payload: Value;
     try {
       if (!this.last?.prefix.equals(bytes.subarray(0, this.last.prefix.length))) {

@@ -1,5 +1,7 @@
-// JSON goes straight into bytes. Joining strings and encoding them afterwards would copy each piece twice, and V8 keeps the
-// text of each number in a cache, where it survives garbage collections.
+/**
+ * The buffer into which JSON is written as bytes. Joining strings and encoding them afterwards would copy each piece twice.
+ * Numbers are printed digit by digit, because V8 caches the text of each converted number, which burdens garbage collection.
+ */
 import { endianness } from "node:os";
 import type { Value } from "@moldau/connect";
 import { quoted } from "../java-text";
@@ -29,6 +31,7 @@ export class JsonOutput {
   /** Reading `buffer.buffer` is a call into V8's runtime. */
   private memory = this.buffer.buffer;
   private view = new DataView(this.memory);
+  /** The current record lies between `start` and `end` in the buffer. */
   private start = 0;
   private end = 0;
 
@@ -102,7 +105,7 @@ export class JsonOutput {
     this.end = end;
   }
 
-  /** Writes a safe integer. Its two halves have 32 bits each, with which division is fast. */
+  /** Writes a safe integer. A large one is split before its last eight digits, so that both parts allow fast 32-bit division. */
   integer(value: number): void {
     const buffer = this.reserve(17);
     if (value < 0) buffer[this.end++] = MINUS;
@@ -137,6 +140,7 @@ export class JsonOutput {
     return this.buffer;
   }
 
+  /** Continues in a new buffer, to which the unfinished record is copied. Earlier records keep the old one. */
   private moveTo(size: number): void {
     const buffer = Buffer.allocUnsafeSlow(size);
     buffer.set(this.buffer.subarray(this.start, this.end));

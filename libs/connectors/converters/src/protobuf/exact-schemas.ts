@@ -1,5 +1,8 @@
-// With `exact.schemas`, a Protobuf schema also holds what Protobuf's types lack: names, parameters and defaults are in the
-// `params` of a field, and a list or an element that may be null is wrapped in a message of its own, which is called a box.
+/**
+ * With `exact.schemas`, a Connect schema survives a round trip through Protobuf. Names, parameters and defaults are stored as
+ * *annotations* in the `params` option of a field. Protobuf has no null lists, null elements or nested lists, so such a value
+ * is wrapped in a *box*: a message with the single field `value`.
+ */
 import type { DescField, DescMessage } from "@bufbuild/protobuf";
 import { DataError, isStruct, parseJson, type Schema, Schemas, type StructSchema } from "@moldau/connect";
 import { fieldParametersOf } from "@moldau/schema-codecs";
@@ -16,7 +19,7 @@ export function isBox({ name, fields }: DescMessage): boolean {
   return name.startsWith(BOX) && fields.length === 1 && fields[0]!.name === "value";
 }
 
-/** Returns undefined if Protobuf needs no message around the value. */
+/** Returns the box for a field, or for an element of a list. Undefined if the value needs none. */
 export function boxOf(schema: Schema, isElement: boolean): StructSchema | undefined {
   const isList = schema.type === "array" || schema.type === "map";
   if (!isElement)

@@ -7,6 +7,10 @@ import { annotated, isBox } from "./exact-schemas";
 import { primitiveBinding, scalarBindingOf, timeReaderOf } from "./scalar-bindings";
 import { DEFAULT_NAME, type ProtobufOptions } from "./to-protobuf-schema";
 
+/**
+ * A Connect schema, and the conversion to it. The type of `datum` depends on the Protobuf field, so it is declared as `never`,
+ * which lets each reader declare its own.
+ */
 export interface Reader {
   readonly schema: Schema;
   read(this: void, datum: never): Value;

@@ -40,7 +40,10 @@ export function scalarBindingOf(field: DescField): ScalarBinding | undefined {
   return field.enum ? enumBinding(field.enum) : primitiveBinding(field.scalar!, parameters.get("connect.type"));
 }
 
-/** Protobuf's times have nanoseconds, and Connect's have milliseconds. Undefined for other fields. */
+/**
+ * Returns the reader of a Timestamp or TimeOfDay field, or undefined for other fields. Protobuf's times have nanoseconds and
+ * Connect's have milliseconds, so with more `timeDigits` the value becomes an int64 with an Avro logical type.
+ */
 export function timeReaderOf(field: DescField, options: ProtobufOptions): Omit<ScalarBinding, "write"> | undefined {
   const kind = TIME_KINDS.get(field.message?.typeName);
   if (kind === undefined) return undefined;
@@ -108,6 +111,7 @@ function enumBinding({ name, value: byNumber, values }: DescEnum): ScalarBinding
 
 function wellKnownBinding(message: DescMessage, parameters: ReadonlyMap<string, string>): ScalarBinding | undefined {
   const { typeName, fields } = message;
+  /** `join` builds the value from the fields of the message, and `split` does the reverse. */
   function binding<P extends unknown[]>(
     schema: Schema,
     join: (...parts: P) => Value,
@@ -140,8 +144,8 @@ function wellKnownBinding(message: DescMessage, parameters: ReadonlyMap<string, 
       const precision = parameters.get("precision");
       return binding(
         Schemas.decimal(scale, precision ? { parameters: { [PRECISION]: precision } } : {}),
-        (digits: Uint8Array, _precision: number, own: number) =>
-          check.asDecimal(new Decimal(fromTwosComplement(digits), own), scale),
+        (digits: Uint8Array, _precision: number, storedScale: number) =>
+          check.asDecimal(new Decimal(fromTwosComplement(digits), storedScale), scale),
         (value) => {
           const decimal = check.asDecimal(value, scale);
           return [Buffer.from(toTwosComplement(decimal.unscaled)), decimal.precision, scale];

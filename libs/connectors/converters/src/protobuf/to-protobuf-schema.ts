@@ -26,6 +26,7 @@ export interface ProtobufOptions {
 
 export const DEFAULT_NAME = "ConnectDefault";
 
+/** The scalar type for each Connect type, and Google's wrapper message that makes it nullable. */
 const SCALARS = {
   int8: ["int32", "Int32Value"],
   int16: ["int32", "Int32Value"],
@@ -45,7 +46,11 @@ const LOGICAL_TYPES = new Map<string | undefined, readonly [type: string, file: 
   [LogicalNames.timestamp, ["google.protobuf.Timestamp", "google/protobuf/timestamp.proto"]],
 ]);
 
-/** Fields are numbered by their position, so a schema stays compatible only if fields are added at its end. @throws DataError */
+/**
+ * Returns the text of a .proto file for a struct. Fields are numbered by their position, so a schema stays compatible only if
+ * fields are added at its end.
+ * @throws DataError
+ */
 export function protobufSchemaText(root: Schema, options: ProtobufOptions): string {
   if (root.type !== "struct") {
     throw new DataError(
@@ -71,6 +76,7 @@ export function protobufSchemaText(root: Schema, options: ProtobufOptions): stri
     // A message and a field share one namespace.
     const taken = new Set(fields.map((field) => nameOf(field.name)));
 
+    /** Declares a nested message for the struct, once, and returns its unique name. */
     function declare(schema: StructSchema, suffix = ""): string {
       const identity = formatJson([schema.name ?? null, schema.fields as unknown as Value]);
       if (!declared.has(identity)) {
@@ -88,8 +94,11 @@ export function protobufSchemaText(root: Schema, options: ProtobufOptions): stri
       const box = options.isExact && boxOf(schema, isElement);
       if (box) return declare(box);
       const logical = LOGICAL_TYPES.get(schema.name);
-      if (logical) imports.add(logical[1]);
-      if (logical) return logical[0];
+      if (logical) {
+        const [type, file] = logical;
+        imports.add(file);
+        return type;
+      }
       if (schema.type === "struct") return declare(schema);
       if (schema.type === "array" || schema.type === "map") {
         if (isElement) throw new DataError(`Protobuf has no ${schema.type} directly inside an array.`);

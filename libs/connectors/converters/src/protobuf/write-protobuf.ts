@@ -9,6 +9,7 @@ import { isEntry, UNION } from "./read-protobuf";
 import { primitiveBinding, scalarBindingOf } from "./scalar-bindings";
 import type { ProtobufOptions } from "./to-protobuf-schema";
 
+/** Sets the fields of a message that correspond to a value. */
 type Fill = (message: ReflectMessage, value: Value) => void;
 
 /** Compiles a function that converts a struct to a Protobuf message. The compilation and the function both throw `DataError`. */

@@ -1,4 +1,7 @@
-// Finds the schema of each record in the registry. Known schemas need no promise.
+/**
+ * The converter for all formats that use the schema registry. It looks up the schema of each record in the registry, and
+ * caches the resulting encoder (a `Writing`) or decoders (a `Reading`). Only a cache miss returns a promise.
+ */
 import { BoundedMap } from "@moldau/base";
 import { isOutage } from "@moldau/extensions";
 import { ConfigError, DataError, errorKindOf, RetriableError, type Schema, Schemas, type Value } from "@moldau/connect";
@@ -25,6 +28,7 @@ interface Reading {
 
 /** The caches are bounded, because the records decide how many schemas and topics there are. */
 const CACHED_MAX = 1_000;
+/** The cache key for values without a schema. */
 const NO_SCHEMA = {};
 /** Keys without a schema are usually of these types. */
 const IMPLIED: Readonly<Record<string, Schema>> = { string: Schemas.string(), boolean: Schemas.boolean() };
@@ -128,6 +132,7 @@ class RegistryConverter implements Converter {
       // The client caches a rejection, but not under a choice that names its subject.
       return writerFor(registry, { ...choice, subject }, { topic, isKey });
     });
+    // A foreign schema is one that the configuration selects in the registry, instead of the one derived from the record.
     const isForeign = choice.id !== undefined || choice.version !== undefined;
     const { source, compiled } = isForeign
       ? await this.findReading({ id }, topic)
@@ -181,8 +186,9 @@ function throwClassified(cause: unknown): never {
   if (errorKindOf(cause)) throw cause;
   if (name !== "SchemaRegistryError" && !isOutage(cause)) throw new DataError(message, { cause });
   if (retriable) throw new RetriableError(`The schema registry is unavailable: ${message}`, { cause });
-  // A response without a code of its own, such as 40403, does not come from a registry's route.
-  const concernsSchema = status === 409 || ((status === 404 || status === 422) && code !== status);
+  // The registry has its own error codes, such as 40403. Without one, a 404 or 422 suggests a wrong URL.
+  const hasRegistryCode = (status === 404 || status === 422) && code !== status;
+  const concernsSchema = status === 409 || hasRegistryCode;
   if (concernsSchema) throw new DataError(`The schema registry responded: ${message}`, { cause });
   throw new ConfigError(`The schema registry rejected a request: ${message}`, { key: "schema.registry.url", cause });
 }
