@@ -16,6 +16,11 @@ import { unloggedChanges } from "./server/unlogged-changes";
 import { describeTables, readSnapshot } from "./snapshot/read-snapshot";
 import { TableChunks } from "./snapshot/table-chunks";
 
+/**
+ * Runs the task of the MySQL connector. If the server has purged the binlog at the stored offset, a capture (a connector with
+ * `tableTopics`, which keeps its topics equal to its tables) continues at the end and repairs its topics. With
+ * snapshot.mode=when_needed, any other connector takes a new snapshot.
+ */
 export async function* readChanges(context: ReadContext, connector: Flavor): AsyncGenerator<SourceItem[]> {
   const selection = createSelection(context, connector);
   const stored = context.offset(selection.capture.sourcePartition);
@@ -84,6 +89,10 @@ async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator
   );
 }
 
+/**
+ * Returns the position at which a connector without a snapshot starts: the oldest one for snapshot.mode=never, and otherwise
+ * the end.
+ */
 async function* startWithoutRows(task: Task): AsyncGenerator<SourceItem[], Offset> {
   const { context, selection, settings, connection, catalog } = task;
   if (context.config["snapshot.mode"] === "never") return startOfBinlog(connection, settings);

@@ -1,4 +1,9 @@
-// The life of a task: publication, slot, catch-up, snapshot and stream.
+/**
+ * Runs the task of the PostgreSQL connector: it aligns the publication, creates or checks the replication slot, takes the
+ * snapshot, and then streams the changes. An interrupted snapshot continues in a new transaction at a later position, for
+ * which a temporary slot exports a snapshot. A *catch-up* first streams the changes up to that position. A *capture* is a
+ * connector that keeps its topics equal to its tables, so it can replace a lost slot and repair the gap.
+ */
 import { ConfigError, type SourceContext, type SourceItem } from "@moldau/connect";
 import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
 import { untilRestored } from "./catalog/activity";

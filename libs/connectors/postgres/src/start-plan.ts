@@ -21,7 +21,10 @@ export interface StartState {
   readonly serverLsn: Lsn;
 }
 
-/** @throws ConfigError if changes after the stored offset are no longer available */
+/**
+ * Chooses between the existing slot and a new one, and decides whether a snapshot is needed.
+ * @throws ConfigError if changes after the stored offset are no longer available
+ */
 export function planStart({ config, stored, slot, serverLsn }: StartState): StartPlan {
   const mode = config["snapshot.mode"];
   const allowsSnapshot = mode !== "never" && mode !== "no_data";
@@ -34,22 +37,25 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
     return { kind: "continue", takesSnapshot: allowsSnapshot, from };
   }
 
-  const gap = (cause: string, otherRemedy = ""): StartPlan => {
+  const planAfterGap = (cause: string, otherRemedy = ""): StartPlan => {
     const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;
+    // A `tableOid` of 0 means that the snapshot has stored no progress in any table.
     const hasNoProgress = allowsSnapshot && stored.snapshot?.tableOid === 0;
-    // It compares its tables with their topics, which also finds the rows that were deleted meanwhile.
+    // A capture needs no snapshot. It compares its tables with their topics, which also finds the rows that were deleted
+    // meanwhile.
     if (config.capture) return { kind: "create-slot", takesSnapshot: false, warning: problem };
-    if (mode === "when_needed" || mode === "always" || (hasNoProgress && (slot?.isInvalidated ?? true))) {
+    const canRestartSnapshot = hasNoProgress && (slot?.isInvalidated ?? true);
+    if (mode === "when_needed" || mode === "always" || canRestartSnapshot) {
       return { kind: "create-slot", takesSnapshot: true, warning: `${problem} A new snapshot starts.` };
     }
     const remedy = "To take a new snapshot, set snapshot.mode to when_needed, or reset the connector's offsets.";
     throw new ConfigError(`${problem} ${remedy}${otherRemedy}`, { key: "slot.name" });
   };
-  if (slot === undefined) return gap(`the replication slot ${name} does not exist`);
+  if (slot === undefined) return planAfterGap(`the replication slot ${name} does not exist`);
   if (slot.isInvalidated)
-    return gap(`the server has invalidated the replication slot ${name} (see max_slot_wal_keep_size)`);
+    return planAfterGap(`the server has invalidated the replication slot ${name} (see max_slot_wal_keep_size)`);
   if (stored.lsn > serverLsn)
-    return gap(`the WAL ends at ${formatLsn(serverLsn)}, so the server was restored or replaced`);
+    return planAfterGap(`the WAL ends at ${formatLsn(serverLsn)}, so the server was restored or replaced`);
 
   const snapshot = allowsSnapshot ? stored.snapshot : undefined;
   const takesSnapshot = snapshot !== undefined || mode === "always";
@@ -58,7 +64,7 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
   const ahead = `the replication slot ${name} is at ${formatLsn(slot.confirmedLsn)}`;
   if (config["offset.mismatch.strategy"] === "trust_offset" || config.capture) {
     const skip = " To skip these changes, set offset.mismatch.strategy to trust_slot.";
-    return gap(`${ahead}, so it was recreated or another client has read from it`, skip);
+    return planAfterGap(`${ahead}, so it was recreated or another client has read from it`, skip);
   }
   const warning = `The changes after the stored offset ${formatLsn(stored.lsn)} are skipped, because ${ahead}.`;
   return { kind: "continue", takesSnapshot, from: { ...stored, lsn: slot.confirmedLsn, snapshot }, warning };

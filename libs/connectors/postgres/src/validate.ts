@@ -30,6 +30,7 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
       const { capture } = scope;
       const listed = await listTables(connection, config);
       const indexes = await usableIndexes(scope, connection, listed);
+      // The task will make these indexes the replica identities of their tables, so the checks assume that it has.
       const all = listed.map((table) =>
         indexes.has(table) ? { ...table, hasReplicaIdentity: true, rejection: undefined } : table,
       );
@@ -109,5 +110,6 @@ async function mayPublish(
   );
   const mode = config["publication.autocreate.mode"];
   if (role!.isSuperuser) return true;
-  return role!.mayCreate && (mode === "no_tables" || (mode === "filtered" && tables.every(({ isOwned }) => isOwned)));
+  if (!role!.mayCreate) return false;
+  return mode === "no_tables" || (mode === "filtered" && tables.every(({ isOwned }) => isOwned));
 }

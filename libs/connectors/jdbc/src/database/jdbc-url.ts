@@ -36,10 +36,9 @@ export function parseJdbcUrl(text: string): JdbcUrl {
   const servers = (hosts ?? "")
     .split(/,(?![^(]*\))/)
     .map((each) => serverOf(each, dialect === "postgresql" ? 5432 : 3306));
-  if (
-    !servers.every((each) => each !== undefined) ||
-    (hosts === undefined && (dialect === "mysql" || database.includes(":")))
-  ) {
+  // Only pgJDBC has a form without hosts, jdbc:postgresql:DATABASE.
+  const lacksHosts = hosts === undefined && (dialect === "mysql" || database.includes(":"));
+  if (!servers.every((each) => each !== undefined) || lacksHosts) {
     throw invalid("must have the form jdbc:KIND://HOST:PORT/DATABASE, with commas between several hosts.");
   }
   const [user, password] = account.split(/:(.*)/s).map((each) => unescape(each) || undefined);
@@ -47,6 +46,7 @@ export function parseJdbcUrl(text: string): JdbcUrl {
   const parameters = new Map(
     [...new URLSearchParams(query)].map(([name, value]) => [name.toLowerCase(), { name, value }]),
   );
+  // Each parameter is removed when it is read, so the unused ones remain.
   const take = (name: string): string | undefined => {
     const value = parameters.get(name)?.value;
     parameters.delete(name);
@@ -73,9 +73,11 @@ export function parseJdbcUrl(text: string): JdbcUrl {
   } as const;
 
   const unusedParameters = [...parameters.values()].map(({ name }) => name);
-  const ofTls = unusedParameters.find((name) => /ssl|keystore|truststore/i.test(name));
-  if (ofTls)
-    throw invalid(`has ${ofTls}, which is not supported. Use sslmode, sslrootcert, sslcert, sslkey and sslpassword.`);
+  const unsupportedTlsParameter = unusedParameters.find((name) => /ssl|keystore|truststore/i.test(name));
+  if (unsupportedTlsParameter)
+    throw invalid(
+      `has ${unsupportedTlsParameter}, which is not supported. Use sslmode, sslrootcert, sslcert, sslkey and sslpassword.`,
+    );
   for (const [key, { name, value }] of parameters) {
     if (/^(options|sessionvariables|initsql)$/.test(key)) {
       throw invalid(
@@ -109,7 +111,8 @@ function tlsModeOf(scheme: string, take: (name: string) => string | undefined): 
     "verifyservercertificate",
   ].map((name) => take(name)?.toLowerCase());
   if (mode !== undefined) return tlsModeNamed(mode);
-  if (ssl === "true" || ssl === "" || (scheme === "mariadb" && useSsl === "true")) return "verify-full";
+  if (ssl === "true" || ssl === "") return "verify-full";
+  if (scheme === "mariadb" && useSsl === "true") return "verify-full";
   if (useSsl === "false") return "disable";
   if (verify === "true") return "verify-ca";
   return requireSsl === "true" ? "require" : "prefer";

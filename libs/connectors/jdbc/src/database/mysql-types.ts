@@ -1,9 +1,14 @@
+/**
+ * Maps between the connectors' column types and those of MySQL and MariaDB: for new columns, for the catalog's definitions,
+ * and for the columns of a result.
+ */
 import type { FieldPacket } from "mysql2";
 import { type Column, type ColumnKind, type ColumnType, integerRange } from "./database";
 
 export const SCALE_MAX = 30;
 /** `max` is InnoDB's limit for an index entry. `fixed` is the most that a key column of a fixed size uses of that limit. */
 const KEY_BYTES = { max: 3072, fixed: 144 };
+/** These two are flags of a column in a result. */
 const NOT_NULL = 1;
 const UNSIGNED = 32;
 const BINARY_CHARSET = 63;
@@ -31,6 +36,10 @@ const NAMES: Readonly<Record<Exclude<ColumnKind, "decimal">, string>> = {
   array: "JSON",
 };
 
+/**
+ * Returns the SQL type for a new column. For a key column, `key` has the types of the whole key, whose text columns share the
+ * size limit of an index at four bytes for each character.
+ */
 export function typeNameOf(
   { kind, scale }: ColumnType,
   { key, isMariadb }: { key: readonly ColumnType[] | undefined; isMariadb: boolean },
@@ -87,19 +96,19 @@ export function typeOfName(definition: string): ColumnType {
 
 /** The kinds of columns, by `enum_field_types`. An unsigned integer needs the second kind. */
 const FIELD_KINDS: Readonly<Record<number, readonly ColumnKind[]>> = {
-  1: ["int8", "int16"],
-  2: ["int16", "int32"],
-  3: ["int32", "int64"],
+  1: ["int8", "int16"], // TINY
+  2: ["int16", "int32"], // SHORT
+  3: ["int32", "int64"], // LONG
   4: ["float32"],
   5: ["float64"],
-  7: ["instant"],
-  8: ["int64", "decimal"],
-  9: ["int32"],
+  7: ["instant"], // TIMESTAMP
+  8: ["int64", "decimal"], // LONGLONG
+  9: ["int32"], // INT24
   10: ["date"],
   11: ["time"],
-  12: ["timestamp"],
-  13: ["int16"],
-  16: ["bytes"],
+  12: ["timestamp"], // DATETIME
+  13: ["int16"], // YEAR
+  16: ["bytes"], // BIT
   245: ["json"],
   246: ["decimal"],
 };

@@ -1,4 +1,7 @@
-// MySQL and MariaDB.
+/**
+ * Implements `Database` for MySQL and MariaDB with the driver mysql2: quoting, statements, queries of the catalog, and the
+ * classification of the server's errors.
+ */
 import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/connect";
 import { checkedSocket, type ForeignKey, parseForeignKeys } from "@moldau/connectors-kit";
 import mysql from "mysql2";
@@ -23,6 +26,7 @@ import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types"
  */
 const SESSION =
   "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO', net_write_timeout = 2147483";
+const MARIADB_SCALE_MAX = 38;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 const DATE_KINDS = new Set(["date", "timestamp", "instant"]);
 
@@ -99,7 +103,7 @@ class Mysql implements Database {
   async start(): Promise<void> {
     await this.query(SESSION);
     this.isMariadb = (await this.query<string[][]>("SELECT version()"))[0]![0]!.includes("MariaDB");
-    if (this.isMariadb) this.scaleMax = 38;
+    if (this.isMariadb) this.scaleMax = MARIADB_SCALE_MAX;
   }
 
   readonly close = (): void => {
@@ -189,6 +193,7 @@ class Mysql implements Database {
     }));
   }
 
+  /** Returns the table's unique indexes, and whether it has foreign keys. */
   async ties({ namespace = this.name, name }: TableName): Promise<Ties> {
     const rows = await this.query<[string, string, string | null][]>(`
       SELECT constraint_name, column_name, referenced_table_name FROM information_schema.key_column_usage
@@ -252,6 +257,7 @@ class Mysql implements Database {
   }
 }
 
+/** Decides whether an error blames a record (data), is an outage (retriable), or needs an operator (config). */
 function classify(cause: unknown, { host, port }: Login): Error {
   if (errorKindOf(cause)) return cause as Error;
   const { message, code, errno = 0, sqlState } = cause as mysql.QueryError;

@@ -1,3 +1,7 @@
+/**
+ * Implements `Database` for PostgreSQL with the driver pg: quoting, statements, queries of the catalog, and the classification
+ * of the server's errors. The driver returns all values as text, so a boolean is "t" or "f".
+ */
 import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/connect";
 import { checkedSocket, type ForeignKey } from "@moldau/connectors-kit";
 import pg from "pg";
@@ -18,6 +22,8 @@ import {
 import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 
 const NAME_BYTES_MAX = 63;
+/** The modifier of a type with a variable length includes the length of its header. */
+const HEADER_BYTES = 4;
 /** The OIDs of `char` and `varchar`. */
 const BOUNDED_TEXT = [1042, 1043];
 const CONSTRAINTS = new Map(
@@ -203,6 +209,10 @@ class Postgresql implements Database {
     );
   }
 
+  /**
+   * Returns the table's unique indexes, its parents if it is a partition (`lineage`), and whether it has foreign keys or
+   * triggers.
+   */
   async ties(table: TableName): Promise<Ties> {
     const [ties] = await this.objects<Ties>(`
       SELECT EXISTS (SELECT FROM pg_constraint WHERE contype = 'f' AND t IN (conrelid, confrelid)) AS "hasForeignKeys",
@@ -287,11 +297,12 @@ function typeOf(oid: number, modifier: number): ColumnType {
   const kind = (entry?.[0] ?? "string") as keyof typeof TYPES;
   if (kind.startsWith("int") && kind !== "interval")
     return { kind, scale: 0, range: integerRange(Number(kind.slice(3))) };
-  if (modifier >= 0 && BOUNDED_TEXT.includes(oid)) return { kind, length: modifier - 4 };
+  if (modifier >= 0 && BOUNDED_TEXT.includes(oid)) return { kind, length: modifier - HEADER_BYTES };
   if (modifier >= 0 && /time|instant/i.test(kind)) return { kind, digits: modifier };
   if (kind !== "decimal" || modifier < 0) return { kind };
   // The scale has 11 bits with a sign (make_numeric_typmod in numeric.c).
-  return { kind, precision: (modifier - 4) >> 16, scale: (((modifier - 4) & 0x7ff) ^ 1024) - 1024 };
+  const packed = modifier - HEADER_BYTES;
+  return { kind, precision: packed >> 16, scale: ((packed & 0x7ff) ^ 1024) - 1024 };
 }
 
 /** Classifies an error by SQLSTATE (appendix A of PostgreSQL's manual). */
@@ -312,8 +323,11 @@ function classify(cause: unknown, { host, port }: Login, sql = ""): Error {
         .slice(Number(cause.position) - 1)
         .join(""),
     });
+  // These blame a value: cardinality, data exceptions, constraints, a view's CHECK OPTION, size limits, and RAISE in a
+  // trigger.
   if (/^(21|22|23|44|54|P0001)/.test(state)) return new DataError(message, { cause });
-  // The other errors of the classes 25 and 55, and internal errors (XX), recur with each attempt.
+  // These pass: a lost connection, a read-only server, timeouts, deadlocks, exhausted resources, locks, a shutdown and I/O
+  // errors. The other errors of the classes 25 and 55, and internal errors (XX), recur with each attempt.
   if (/^(08|25006|25P0[34]|40|53|55006|55P03|57|58)/.test(state)) return new RetriableError(message, { cause });
   if (state.startsWith("28")) return new ConfigError(message, { cause, key: "connection.user" });
   const remedy = state === "42P10" ? " An upsert needs a primary key or a unique index on the key's columns." : "";

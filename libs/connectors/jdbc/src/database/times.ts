@@ -10,6 +10,7 @@ export interface Instant {
 
 const pad = (value: number, digits = 2): string => String(value).padStart(digits, "0");
 
+/** Formats days since the epoch as a date. `time` is inserted before the suffix BC, which a year before 1 gets. */
 export function formatDate(days: number, time = ""): string {
   const { year, month, day } = civilDateOf(days);
   return `${pad(year > 0 ? year : 1 - year, 4)}-${pad(month)}-${pad(day)}${time}${year > 0 ? "" : " BC"}`;

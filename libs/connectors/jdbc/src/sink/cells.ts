@@ -1,4 +1,8 @@
-// The column type of a field, and its values as text for the database.
+/**
+ * Maps the schema of a field to a column type, and converts its values to *cells*: the text, bytes or null that the sink sends
+ * to the database. A value that its column would round, cut or reinterpret is a `Misfit`, which is thrown unless the target
+ * accepts it.
+ */
 import {
   cachedBySchema,
   DataError,
@@ -78,7 +82,10 @@ export const withoutAvroTypes: (schema: Schema) => Schema = cachedBySchema((sche
   return { ...schema, parameters };
 });
 
-/** @throws DataError or ValueError; a Misfit if the column would change the value */
+/**
+ * Converts a value to the cell for its column.
+ * @throws DataError or ValueError; a Misfit if the column would change the value
+ */
 export function cellOf(value: Value, schema: Schema | undefined, target: CellTarget): Cell {
   if (value === null) return null;
   const { type: column, dialect } = target;
@@ -86,9 +93,10 @@ export function cellOf(value: Value, schema: Schema | undefined, target: CellTar
   if (native !== undefined) return native;
   if (column.items && Array.isArray(value)) return arrayOf(value as Value[], schema, target);
   const type = schema && fieldTypeOf(schema);
-  // Earlier releases did not know Avro's own logical types, and stored their numbers.
-  const hasNumbers = column.scale === 0 || (target.keepsEncodings && !TEMPORAL_KINDS.has(column.kind));
-  const logical = hasNumbers && schema?.name === undefined ? undefined : type?.logical;
+  // Avro's own logical types have no schema name. They stay raw numbers in an integer column, and with `keepsEncodings` in any
+  // column that is not for dates or times.
+  const storesRawNumbers = column.scale === 0 || (target.keepsEncodings && !TEMPORAL_KINDS.has(column.kind));
+  const logical = storesRawNumbers && schema?.name === undefined ? undefined : type?.logical;
   const cell = logical ? logicalCell(value, logical, target) : plainCell(value, schema, target);
   if (typeof cell !== "string") return cell;
   const misfit = misfitOf(
@@ -99,8 +107,8 @@ export function cellOf(value: Value, schema: Schema | undefined, target: CellTar
   );
   if (misfit) requireAccepted(misfit, target);
   // PostgreSQL rejects 12.00 as an integer, and MySQL reads a number with an exponent as a float.
-  const isRespelled = !misfit && column.scale !== undefined && (column.range ? /[.e]/i : /e/i).test(cell);
-  return isRespelled ? Decimal.parse(cell).withScale(column.scale).toString() : cell;
+  const needsPlainNotation = !misfit && column.scale !== undefined && (column.range ? /[.e]/i : /e/i).test(cell);
+  return needsPlainNotation ? Decimal.parse(cell).withScale(column.scale).toString() : cell;
 }
 
 function requireAccepted(misfit: Misfit, { accepts }: CellTarget): void {
@@ -116,7 +124,8 @@ function logicalCell(value: Value, logical: LogicalType, { type, dialect, zone }
     case "time": {
       const nanos = Number(logical.read(value));
       // MySQL's TIME also holds durations.
-      if (dialect === "postgresql" && type.kind === "time" && (nanos < 0 || nanos > DAY_MS * 1e6))
+      const isOutsideDay = nanos < 0 || nanos > DAY_MS * 1e6;
+      if (dialect === "postgresql" && type.kind === "time" && isOutsideDay)
         throw new Misfit("The time is outside a day.", { kind: "interval" });
       return formatNanos(nanos);
     }
@@ -152,8 +161,8 @@ function plainCell(value: NonNullable<Value>, schema: Schema | undefined, target
     return value.replace(/Z$/, "");
   if (typeof value === "string") return kind === "decimal" ? (SPECIAL_NUMBERS.get(value) ?? value) : value;
   if (ArrayBuffer.isView(value)) {
-    if (isUnmapped(target) || (target.hasSourceTypes && kind !== "bytes" && isUnknownType(schema)))
-      return Buffer.from(value).toString();
+    if (isUnmapped(target)) return Buffer.from(value).toString();
+    if (target.hasSourceTypes && kind !== "bytes" && isUnknownType(schema)) return Buffer.from(value).toString();
     if (kind !== "bytes" && (target.dialect !== "mysql" || scale !== undefined))
       requireAccepted(new Misfit("The value is binary, and the column is not."), target);
     return value;
@@ -201,7 +210,10 @@ function elementOf(cell: Cell): string {
   return quoteElement(typeof cell === "string" ? cell : `\\x${Buffer.from(cell).toString("hex")}`);
 }
 
-/** With `include.unknown.datatypes`, a value of such a type is the bytes of its text. */
+/**
+ * Whether the PostgreSQL column has a type that the sink does not know. With `include.unknown.datatypes`, a source sends such
+ * a value as the bytes of its text.
+ */
 function isUnmapped({ dialect, type }: CellTarget): boolean {
   return (
     dialect === "postgresql" && type.kind === "string" && !/^(text|varchar|bpchar)$/.test(type.nativeName ?? "text")

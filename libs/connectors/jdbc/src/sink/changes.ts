@@ -1,4 +1,8 @@
-// What a record means for its table. A value is a row, or one of Debezium's change events.
+/**
+ * Translates a sink record into a `Change`: a write, delete or truncation of a table. The record's value is a plain row, or a
+ * Debezium change event. An event of PostgreSQL may have a placeholder instead of a large value that the update did not
+ * change. Such a field is left out, so the existing row keeps its value.
+ */
 import { BoundedMap } from "@moldau/base";
 import {
   ConfigError,
@@ -61,6 +65,7 @@ export interface Change {
   readonly presumedUnavailable?: string | undefined;
 }
 
+/** The key columns of pk.mode=kafka. */
 const COORDINATES = [
   { name: "__connect_topic", schema: Schemas.string() },
   { name: "__connect_partition", schema: Schemas.int32() },
@@ -112,7 +117,10 @@ export function exampleOfDelete(change: Change): Change {
   return { ...change, kind: "write", keys, others: fields.map(({ name, schema }) => ({ name, schema, value: null })) };
 }
 
-/** @throws DataError */
+/**
+ * Returns the change that the record asks for, or a `Skip` if it changes no table.
+ * @throws DataError
+ */
 export function changeOf(
   record: SinkRecord,
   settings: SinkSettings,
@@ -162,10 +170,11 @@ export function changeOf(
   const others =
     isComplete && !record.headers?.length
       ? selected
-      : selected.filter(
-          ({ name, value }) =>
-            !lacksField(record, name) && (isComplete || !placeholder.matches(value) || isLiteral(record, name)),
-        );
+      : selected.filter(({ name, value }) => {
+          if (lacksField(record, name)) return false;
+          // A header marks a real value that happens to equal the placeholder.
+          return isComplete || !placeholder.matches(value) || isLiteral(record, name);
+        });
   const age = isSuperseded(record) ? "superseded" : "current";
   const partial = others.length === selected.length ? undefined : age;
   const { table, position, source, valueSchema, cascades } = originOf(record, event, settings);
@@ -191,6 +200,7 @@ function hasField(fields: readonly FieldValue[], name: string): boolean {
   return false;
 }
 
+/** Returns the members of a `Change` that all kinds have: its table, and where it comes from. */
 function originOf(record: SinkRecord, event: Struct | undefined, settings: SinkSettings, source?: Struct) {
   const { originalTopic: topic, partition, offset, valueSchema } = record;
   // The header names other tables, so it counts only if the user has chosen to rely on the source.

@@ -29,10 +29,10 @@ export class Misfit extends DataError {
 /** The end of an error's message: the settings with which the value would be written. */
 export function acceptanceOf({ effect }: Misfit): string {
   if (effect === "cuts") return "";
-  const former = `${formerDefaultSetting("columnFit", process.env)} on the workers, or moldau.compatibility=0.4 for this connector`;
+  const compatibilitySettings = `${formerDefaultSetting("columnFit", process.env)} on the workers, or moldau.compatibility=0.4 for this connector`;
   return effect === "converts"
-    ? ` To leave the value to the database, as release 0.4 did, set ${former}.`
-    : ` To accept the rounding, set rounding.enabled. For the behavior of release 0.4, set ${former}.`;
+    ? ` To leave the value to the database, as release 0.4 did, set ${compatibilitySettings}.`
+    : ` To accept the rounding, set rounding.enabled. For the behavior of release 0.4, set ${compatibilitySettings}.`;
 }
 
 export interface Origin {
@@ -62,7 +62,10 @@ export function misfitOf(cell: string, origin: Origin, column: ColumnType, scale
   return undefined;
 }
 
-/** Without a schema, one stray record must not turn a column into text. */
+/**
+ * The misfit of a value of another type. Only a field with a string schema proposes a text column, so that one stray record
+ * without a schema cannot change the column.
+ */
 function otherType(expected: string, { type }: Origin): Misfit {
   return new Misfit(
     `The column holds ${expected}, which would not keep the value.`,
@@ -70,20 +73,23 @@ function otherType(expected: string, { type }: Origin): Misfit {
   );
 }
 
+/** Checks the notation, the digits after the point, and then the magnitude. Only an integer column has a `range`. */
 function numberMisfit(cell: string, origin: Origin, column: ColumnType, scaleMax?: number): Misfit | undefined {
   const { kind, scale, precision, range } = column;
   if (!NUMBER.test(cell)) return NOT_FINITE.test(cell) && !range ? undefined : otherType("a number", origin);
   if (kind === "float32" || kind === "float64") return floatMisfit(cell, origin, column);
   const isInteger = !/[.eE]/.test(cell);
   if (range && origin.isText && /[eE]/.test(cell)) return otherType("an integer", origin);
-  if (scale === undefined || (range && isInteger && isWithin(BigInt(cell), range))) return undefined;
+  if (scale === undefined) return undefined;
+  if (range && isInteger && isWithin(BigInt(cell), range)) return undefined;
   const number = Decimal.parse(cell);
-  const fitted = number.withScale(scale, "down");
+  const truncated = number.withScale(scale, "down");
   const decimal: ColumnType = { kind: "decimal", scale: origin.type?.scale && Math.max(scale, origin.type.scale) };
-  if (fitted.compare(number) !== 0) {
+  if (truncated.compare(number) !== 0) {
     const becomesFloat = origin.type?.kind.startsWith("float") && range && range[1] < 2n ** 53n;
     const problem = `The number has more than the column's ${scale} digits after the point.`;
-    // A float has a type that holds it, and a column with fewer digits than a new one can be widened first.
+    // Rounding is unavoidable only if the column already has the scale of a new column, and the largest scale would not hold
+    // the number either.
     const isTooFine =
       scaleMax !== undefined && scale >= SCALE_MAX && number.withScale(scaleMax, "down").compare(number) !== 0;
     if (isTooFine && (origin.isDecimal || origin.isText)) return new Misfit(problem, undefined, "must-round");
@@ -94,8 +100,8 @@ function numberMisfit(cell: string, origin: Origin, column: ColumnType, scaleMax
       scale > 0 && !origin.isDecimal ? "rounds" : otherLoss,
     );
   }
-  if (range ? isWithin(fitted.unscaled, range) : fitted.precision <= (precision ?? Infinity)) return undefined;
-  const fitsBigint = range && range[1] < 2n ** 63n && BigInt.asIntN(64, fitted.unscaled) === fitted.unscaled;
+  if (range ? isWithin(truncated.unscaled, range) : truncated.precision <= (precision ?? Infinity)) return undefined;
+  const fitsBigint = range && range[1] < 2n ** 63n && BigInt.asIntN(64, truncated.unscaled) === truncated.unscaled;
   return new Misfit(
     "The number is outside the column's range.",
     fitsBigint ? { kind: "int64" } : { kind: "decimal", scale },

@@ -61,7 +61,11 @@ export const debeziumSink = defineSink({
   openRepair: (context) => openRepair(context, debeziumSettings(context)),
 });
 
-/** Most sinks keep no progress in their database, so the offsets can be changed while that is down. */
+/**
+ * Updates what the sink stores in its database when its offsets are changed, or reset if `partitions` is undefined. It rewinds
+ * the progress, so that records are written again. After a reset, a copy also stops counting its tables as its own. A failure
+ * is only a warning, because most sinks store neither, and their offsets can be changed while the database is down.
+ */
 async function alterOffsets(context: ConnectionContext, partitions?: readonly TopicPartition[]): Promise<void> {
   await withDatabase(context, (database) => rewindProgress(database, context, partitions)).catch(({ message }: Error) =>
     context.log.warn(`If the database has the table moldau_progress, delete this connector's rows from it. ${message}`),

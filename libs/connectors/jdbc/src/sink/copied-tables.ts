@@ -1,4 +1,6 @@
-// The list of a copy's tables, which the sink keeps in the target. A table is pending from the moment at which it may differ from
+// A copy is a sink that keeps tables equal to those of a source database. This is the list of its tables, which it keeps in the
+// target. The column `writer` has the cluster's id and the start of its term, the period since it last took the connector over.
+// A table is pending from the moment at which it may differ from
 // its topic until a repair has compared it with the source:
 //
 //   in sync → pending    the connector has moved to another cluster, whose topics may lack changes that the target has

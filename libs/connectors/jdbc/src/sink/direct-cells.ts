@@ -12,32 +12,35 @@ export type DirectCell = (value: Value) => string | undefined;
 const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const INSTANT = /^[1-9]\d{3}-\d\d-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6})?Z$/;
 
-const never: DirectCell = () => undefined;
+const noFastPath: DirectCell = () => undefined;
 
 function matching(pattern: RegExp): DirectCell {
   return (value) => (typeof value === "string" && pattern.test(value) ? value : undefined);
 }
 
+/** Returns the fast conversion for a field and its column. A cell is the text that the sink sends to the database. */
 export function directCellOf(schema: Schema | undefined, column: ColumnType, dialect: Database["dialect"]): DirectCell {
-  if (schema === undefined || nativeFormats[dialect].has(column.nativeName)) return never;
+  if (schema === undefined || nativeFormats[dialect].has(column.nativeName)) return noFastPath;
   const logical = logicalTypeOf(schema);
   const { kind, range, digits = 6 } = column;
   switch (logical?.kind) {
     case undefined:
     case "json":
-      if (schema.type === "string") return kind === "string" || kind === "json" ? text(column) : never;
+      if (schema.type === "string") return kind === "string" || kind === "json" ? text(column) : noFastPath;
       if (kind === "boolean") return (value) => (typeof value === "boolean" ? String(value) : undefined);
-      return range ? integer(range) : never;
+      return range ? integer(range) : noFastPath;
     case "uuid":
-      return kind === "uuid" ? matching(UUID) : never;
+      return kind === "uuid" ? matching(UUID) : noFastPath;
     case "decimal":
-      return kind === "decimal" ? decimal(column) : never;
+      return kind === "decimal" ? decimal(column) : noFastPath;
     case "instant":
-      return kind === "instant" && digits === 6 && dialect === "postgresql" ? matching(INSTANT) : never;
+      return kind === "instant" && digits === 6 && dialect === "postgresql" ? matching(INSTANT) : noFastPath;
     case "timestamp":
-      return kind === "timestamp" && digits === 6 && schema.name === "io.debezium.time.MicroTimestamp" ? micros : never;
+      return kind === "timestamp" && digits === 6 && schema.name === "io.debezium.time.MicroTimestamp"
+        ? micros
+        : noFastPath;
     default:
-      return never;
+      return noFastPath;
   }
 }
 

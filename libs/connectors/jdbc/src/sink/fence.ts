@@ -9,7 +9,11 @@ const TEXT: ColumnType = { kind: "string" };
 
 type Owner = Pick<Context<unknown>, "connectorName" | "log">;
 
-/** A fence lasts as long as its connection, so a fenced task that retries learns of a new term. */
+/**
+ * Checks that this cluster may still write. A *term* begins at `sinceMs`, when a cluster takes the connector over, and an
+ * entry fences only earlier terms. The object lasts as long as its connection, so a fenced task that retries learns of a new
+ * term.
+ */
 export class Fence {
   /** Call it outside a transaction. */
   static async open(database: Database, owner: Owner, cluster: WritingCluster): Promise<Fence> {

@@ -1,4 +1,9 @@
-// Values for columns whose types have a syntax of their own: shapes, and the types of PostgreSQL's extensions.
+/**
+ * Formats values for columns whose types have a syntax of their own: geometric shapes, and the types of PostgreSQL's
+ * extensions. Debezium sends a shape as WKB (well-known binary): a byte for the byte order (1 is little-endian), four bytes
+ * for the type, and the coordinates. In extended WKB, a flag in the type says that four bytes with the SRID, the id of the
+ * coordinate system, follow it.
+ */
 import { DataError, formatJson, isMap, isStruct, parseJson, type Struct, type Value } from "@moldau/connect";
 import type { Cell, Database } from "../database/database";
 
@@ -6,6 +11,8 @@ import type { Cell, Database } from "../database/database";
 type Format = (value: NonNullable<Value>) => Cell | undefined;
 
 const EWKB_HAS_SRID = 0x2000_0000;
+const WKB_HEADER_BYTES = 5;
+const SRID_BYTES = 4;
 const ofStruct =
   (format: (struct: Struct) => Cell): Format =>
   (value) =>
@@ -23,9 +30,10 @@ const postgis = ofStruct((shape) => {
 const mysqlShape = ofStruct((shape) => {
   const wkb = wkbOf(shape);
   const hasSrid = wkb[0] === 1 && wkb.readUInt32LE(1) & EWKB_HAS_SRID;
-  const bytes = Buffer.concat([Buffer.alloc(4), wkb.subarray(0, 5), wkb.subarray(hasSrid ? 9 : 5)]);
+  const coordinates = wkb.subarray(WKB_HEADER_BYTES + (hasSrid ? SRID_BYTES : 0));
+  const bytes = Buffer.concat([Buffer.alloc(SRID_BYTES), wkb.subarray(0, WKB_HEADER_BYTES), coordinates]);
   bytes.writeUInt32LE(Number(shape.srid ?? 0));
-  if (hasSrid) bytes.writeUInt32LE(wkb.readUInt32LE(1) & ~EWKB_HAS_SRID, 5);
+  if (hasSrid) bytes.writeUInt32LE(wkb.readUInt32LE(1) & ~EWKB_HAS_SRID, SRID_BYTES + 1);
   return bytes;
 });
 
@@ -45,6 +53,7 @@ export const nativeFormats: Readonly<Record<Database["dialect"], ReadonlyMap<str
       point: ofStruct(point),
       line: ofStruct(({ a, b, c }) => `{${[a, b, c].map(Number).join()}}`),
       circle: ofStruct(({ center, radius }) => `<${point(center as Struct)},${radius as number}>`),
+      // A box arrives as a ring, of which PostgreSQL needs two opposite corners.
       box: ofStruct((shape) =>
         pointsOf(shape)
           .filter((_, index) => index === 0 || index === 2)
@@ -89,6 +98,7 @@ function pointsOf(shape: Struct): string[] {
   const header = ["0102000000", "010300000001000000"].find((hex) => wkb.toString("hex", 0, hex.length / 2) === hex);
   if (header === undefined) throw new DataError("The shape is neither a line string nor a polygon without holes.");
   const points: string[] = [];
+  // Four bytes with the number of points follow the header, and each point has two doubles.
   for (let at = header.length / 2 + 4; at < wkb.length; at += 16)
     points.push(point({ x: wkb.readDoubleLE(at), y: wkb.readDoubleLE(at + 8) }));
   return points;

@@ -1,4 +1,8 @@
-// The warnings and incidents of the sink.
+/**
+ * The warnings and incidents of the JDBC sink. An incident is a problem with the data that is stored in the cluster, where
+ * health checks show it until it is resolved. Each warning is logged once, and each incident is reported at most once in
+ * `REPEAT_MS`.
+ */
 import { type Incident, type Log, reportIncident, type TaskContext } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
 import { type Change, isFromMysql, type Skip } from "./changes";
@@ -49,19 +53,26 @@ export class Reports {
     this.open(incident("attached-partition", { subject: partition, table }));
   }
 
-  /** The incident also triggers the repair. If the postponement `isNew`, a repair has resolved any earlier incident. */
+  /**
+   * Reports that the sink has left a table's changes to a repair, which the incident also triggers. If the postponement
+   * `isNew`, a repair has resolved any earlier incident.
+   */
   postponed(subject: string, error: string, { isNew }: { isNew: boolean }): void {
     const raised = incident("pending-repair", { subject, error });
     if (isNew) this.openedMs.delete(raised.key);
     this.open(raised);
   }
 
-  /** The incident also notifies the worker, which resolves it. */
+  /**
+   * Reports that the sink leaves out a table's writes until it is rebuilt. The incident also notifies the worker, which
+   * resolves it.
+   */
   suspension(subject: string, { isSuspended }: { isSuspended: boolean }): void {
     if (isSuspended) this.open(incident("rebuilding-copy", { subject }));
     else this.openedMs.delete(incidentKeyOf("rebuilding-copy", { subject }));
   }
 
+  /** Reports rows that have waited too long for another row to give up a unique value, and resolves the incident when none wait. */
   waiting({ oldest }: WaitingRows): void {
     const subject = String(this.context.taskId);
     const key = incidentKeyOf("waiting-rows", { subject });

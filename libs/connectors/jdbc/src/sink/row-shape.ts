@@ -1,4 +1,7 @@
-// Neighboring changes usually have the same fields, so their columns and conversions are looked up once.
+/**
+ * Converts the fields of changes to SQL literals or COPY text. Neighboring changes usually have the same fields, so a
+ * `RowShape` looks up their columns and conversions once, as one *slot* for each field.
+ */
 import { DataError, errorKindOf, type Schema } from "@moldau/connect";
 import { ValueError } from "@moldau/rows";
 import type { Cell } from "../database/database";
@@ -32,15 +35,18 @@ interface Destination {
   readonly spell: Spelling;
 }
 
-/** @throws DataError */
+/**
+ * Converts one field to the text for its column. Its errors name the field.
+ * @throws DataError
+ */
 export function spellField({ name, schema, value }: FieldValue, destination: Destination): string {
   const { table, column, isOfEvent, spell } = destination;
   try {
-    const isEncoded =
+    const hasUnknownEncoding =
       column.kind === "bits"
         ? !schema?.name && value !== null && typeof value !== "boolean" && typeof value !== "number"
         : column.kind === "bytes" && !schema && typeof value === "string";
-    if (isOfEvent && isEncoded)
+    if (isOfEvent && hasUnknownEncoding)
       throw new DataError(
         "The column is binary, and no schema gives the encoding of the value. Use Avro, or JSON with schemas.",
       );

@@ -1,3 +1,12 @@
+/**
+ * The task of the JDBC sink. It translates records into changes, and writes each batch in one transaction. After a failure, it
+ * tries a remedy, such as widening a column, and writes the batch again.
+ *
+ * A *copy* is a target whose rows come from a database that has already checked their constraints. Topics do not preserve the
+ * order across tables, so the task keeps two kinds of changes in memory, and does not commit their offsets: *held* changes,
+ * which `SourceOrder` releases in the order of the source, and *waiting* rows, whose unique value another row still has. A
+ * table that keeps rejecting changes can be left to a *repair*, which later compares it with its topic.
+ */
 import {
   ConfigError,
   DataError,
@@ -88,7 +97,7 @@ export class JdbcSinkTask implements SinkTask {
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     const changes = this.changesOf(records);
-    await this.writeKept({ retriesWaiting: false });
+    await this.writeDueChanges({ retriesWaiting: false });
     if (changes.length > 0) {
       const held = await this.withTarget((target) => this.partitionsToHold(target, changes));
       const isHeld = (change: Change): boolean => held.size > 0 && held.has(partitionOf(change.position));
@@ -104,7 +113,7 @@ export class JdbcSinkTask implements SinkTask {
 
   async flush(): Promise<PartitionOffset[]> {
     this.order.tick();
-    await this.writeKept({ retriesWaiting: true });
+    await this.writeDueChanges({ retriesWaiting: true });
     if (this.waiting.size > 0) await this.withTarget((target) => this.leaveWaitingRowsToRepairs(target));
     const offsets = new Map(this.accepted);
     for (const { position } of [...this.order.heads, ...this.waiting.changes])
@@ -134,7 +143,7 @@ export class JdbcSinkTask implements SinkTask {
     const { settings } = this;
     const changes: Change[] = [];
     for (const record of records) {
-      if (this.isAfterItsEvent(record)) continue;
+      if (this.isRedundantTombstone(record)) continue;
       const change = changeOf(record, settings, this.placeholder);
       if (change.kind === "skip") this.reports.skipped(change, record.originalTopic);
       else changes.push(change);
@@ -144,7 +153,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   /** A capture's tombstone is needed only if compaction has removed its delete event. */
-  private isAfterItsEvent(record: SinkRecord): boolean {
+  private isRedundantTombstone(record: SinkRecord): boolean {
     const { value, originalTopic: topic, partition, offset } = record;
     if (value === null)
       return this.lastDeletes.get(partitionOf({ topic, partition })) === offset - 1 && Boolean(tombstoneOrigin(record));
@@ -168,7 +177,8 @@ export class JdbcSinkTask implements SinkTask {
     return held;
   }
 
-  private async writeKept(options: { retriesWaiting: boolean }): Promise<void> {
+  /** Writes the held changes whose turn has come. */
+  private async writeDueChanges(options: { retriesWaiting: boolean }): Promise<void> {
     const due = this.order.due();
     await this.write(due.changes, { ...options, later: due.later }).catch((cause: Error) => {
       if (errorKindOf(cause) !== "data") throw cause;
@@ -402,9 +412,9 @@ export class JdbcSinkTask implements SinkTask {
     if (ConstraintError.is(cause, "unique") && !this.isCopy && this.upsertsEvents(changes))
       return new DataError(`${cause.message} ${MODE_REMEDY}`, { cause });
     if (!ConstraintError.is(cause, "foreign key")) return namingColumn(cause, changes, (name) => target.table(name));
-    const isDenied =
-      this.settings["constraint.handling.mode"] === "source" ||
-      (this.isCopy && !(first && target.table(first.table).ties.hasTriggers));
+    const hasTriggers = () => first && target.table(first.table).ties.hasTriggers;
+    // In these cases, the sink would have turned off the foreign key checks if it had the permission.
+    const isDenied = this.settings["constraint.handling.mode"] === "source" || (this.isCopy && !hasTriggers());
     return new DataError(`${cause.message} ${isDenied ? PERMISSION_REMEDY : MODE_REMEDY}`, { cause });
   }
 

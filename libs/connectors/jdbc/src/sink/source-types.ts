@@ -105,6 +105,7 @@ export class SourceTypes {
   /** The event does not name the type's schema, so the table's own is preferred. */
   private async find(name: string, schema: Schema): Promise<string | undefined> {
     const modifier = modifierOf(name.replace(/^_/, ""), schema);
+    // The values of pg_type.typtype are enum, domain, base, composite, range and multirange.
     const kinds = labelsOf(schema) ? "'e', 'd'" : "'b', 'c', 'd', 'r', 'm'";
     const [row] = await this.database.rows(`
       SELECT format_type(t.oid, CASE WHEN nspname = 'pg_catalog' THEN ${modifier} ELSE -1 END)
@@ -128,6 +129,7 @@ export class SourceTypes {
     if (!sql) return false;
     // The account may lack the permission, the server may lack the extension, or another task may have been first.
     await this.run(sql).catch((error: unknown) => {
+      // 58P01 (undefined_file) means that the extension is not installed, which no retry fixes.
       if (errorKindOf(error) === "retriable" && !(error as Error).message.includes("(58P01)")) throw error;
       this.log.info(`${sql} has failed. ${(error as Error).message}`);
     });

@@ -45,20 +45,28 @@ interface Assignment {
   readonly literal: string;
 }
 
-/** @throws DataError */
+/**
+ * Returns the statements for the changes. Each change becomes a statement of its own, or a `Part`. Consecutive parts with the
+ * same head form a `Group`, which becomes one statement with many rows.
+ * @throws DataError
+ */
 export function statementsOf(changes: readonly Change[], options: StatementOptions): Statement[] {
   const statements: (Statement | Group)[] = [];
   const { table, mode, isCopy } = options;
   const write = changes.find(({ kind }) => kind === "write");
+  // MySQL's upsert matches rows through any unique index. If the table has another one, a query checks afterwards that each
+  // key exists.
   const isChecked = isCopy && mode === "upsert" && write !== undefined && table.otherUpsertIndex(write) !== undefined;
   const checkOf = ({ id, rows }: Group): Statement["check"] =>
     isChecked && id
       ? { sql: `SELECT 1 FROM ${table.quoted} WHERE ${[...rows.keys()].join(" OR ")}`, rows: rows.size }
       : undefined;
   let group: Group | undefined;
-  let repeat: ReturnType<typeof repetitionOf>;
+  let partLikePrevious: ReturnType<typeof repetitionOf>;
   const mayHaveEnumErrors = isCopy && table.database.dialect === "mysql";
   for (const change of changes) {
+    // A MySQL source can have the empty string in an ENUM, its marker for an invalid value. Strict mode rejects it, so the row
+    // is written with a substitute, which UPDATE IGNORE then replaces.
     const enumErrors = mayHaveEnumErrors ? enumErrorsOf(change, table) : [];
     if (enumErrors.length > 0) {
       statements.push(
@@ -68,9 +76,9 @@ export function statementsOf(changes: readonly Change[], options: StatementOptio
       group = undefined;
       continue;
     }
-    const repeated = repeat?.(change);
+    const repeated = partLikePrevious?.(change);
     const part = repeated ?? partOf(change, options, isChecked);
-    if (!repeated) repeat = "sql" in part || isChecked ? undefined : repetitionOf(part, change, table);
+    if (!repeated) partLikePrevious = "sql" in part || isChecked ? undefined : repetitionOf(part, change, table);
     if ("sql" in part) {
       statements.push(part);
       group = undefined;

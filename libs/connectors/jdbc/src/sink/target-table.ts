@@ -1,4 +1,8 @@
-// A table of the sink: its columns, and the statements that create and extend it.
+/**
+ * One table that the sink writes to. It caches the table's columns and constraints, converts values for them, and runs the DDL
+ * that makes changes fit: `adapt` creates the table and adds columns, and `widen`, `followSourceType` and `allowNull` alter a
+ * column that has rejected a value.
+ */
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError, DataError, errorKindOf, type Log, type Schema, type Value } from "@moldau/connect";
@@ -42,12 +46,14 @@ export class TargetTable {
   readonly name: TableName;
   readonly zone: Zone;
   readonly evolves: boolean;
+  /** The unique indexes of the table, and whether it has foreign keys and triggers. */
   ties: Ties = NO_TIES;
   /** Whether the table's key and NOT NULL constraints also follow the source. */
   private readonly followsSource: boolean;
   private readonly sourceTypes: SourceTypes | undefined;
   /** The SQL for the source's types of the columns that `adapt` is adding, by field. */
   private readonly newTypes = new Map<string, string | undefined>();
+  /** The names of the columns for which `acceptRounding` has allowed rounding. */
   private readonly rounding = new Set<string>();
   /** The generated fields for which the table cannot get a column. */
   private readonly omitted = new Set<string>();
@@ -114,8 +120,9 @@ export class TargetTable {
   /** Whether the change can be written without `adapt`. */
   fits({ kind, keys, others }: Change): boolean {
     const fits = (field: FieldValue): boolean => !this.isMissing(field);
+    if (!this.exists || !keys.every(fits) || !others.every(fits)) return false;
     // A capture deletes the rows of an earlier key when the table already has the new one.
-    return this.exists && keys.every(fits) && others.every(fits) && (kind === "delete" || !this.hasOtherKey(keys));
+    return kind === "delete" || !this.hasOtherKey(keys);
   }
 
   /** Whether the table can have a row with this key. Around a migration, a key may not fit its numeric or UUID column. */
@@ -226,7 +233,8 @@ export class TargetTable {
     if (!isDeepStrictEqual(this.columnOf(column.name), column)) return true;
     // MySQL's decimals cannot hold every float, or more than 30 digits after the point.
     const { scale = Infinity, precision } = column;
-    const hasNoWiderDecimal = this.database.dialect === "mysql" && (scale > 30 || (scale === 30 && precision === 65));
+    const isAtDecimalLimit = scale > 30 || (scale === 30 && precision === 65);
+    const hasNoWiderDecimal = this.database.dialect === "mysql" && isAtDecimalLimit;
     if (!wider || !this.evolves || this.settings.keepsColumns) return false;
     if (wider.kind === "decimal" && hasNoWiderDecimal) return false;
     await this.alter(await this.database.alteration(this.name, column, wider)).catch((cause: Error) => {
@@ -347,6 +355,7 @@ export class TargetTable {
     return missing.length > 0;
   }
 
+  /** Whether the source's key has changed, so that no unique index of the table matches it. */
   private hasOtherKey(keys: readonly FieldValue[]): boolean {
     if (!this.followsSource || keys.length === 0) return false;
     return !this.ties.uniqueIndexes.some(
@@ -370,7 +379,8 @@ export class TargetTable {
 
   /** A null without a schema has no type, and needs no column. */
   private isMissing({ name, schema, value }: FieldValue): boolean {
-    return !this.columnOf(name) && !this.omitted.has(name) && (schema !== undefined || value !== null);
+    const hasType = schema !== undefined || value !== null;
+    return !this.columnOf(name) && !this.omitted.has(name) && hasType;
   }
 
   private createStatement({ keys, others }: Change): string {
@@ -440,6 +450,7 @@ export class TargetTable {
     return isLong ? ` DEFAULT (${literal})` : ` DEFAULT ${literal}`;
   }
 
+  /** Returns the name as the database stores it. PostgreSQL lowercases unquoted identifiers. */
   private fold(name: string): string {
     return this.settings["quote.sql.identifiers"] === "never" && this.database.dialect === "postgresql"
       ? name.toLowerCase()

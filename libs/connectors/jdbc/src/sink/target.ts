@@ -40,9 +40,13 @@ export async function openTarget(
   }
 }
 
+/** A connection to the sink's database, with a cache of its tables and foreign keys. */
 export class Target {
+  /** Stops the writes after another cluster has taken the connector over. Undefined without fencing. */
   fence: Fence | undefined;
+  /** The list of tables that repairs work from. It and `schemas` exist only for a sink with `source.connector`. */
   copied: CopiedTables | undefined;
+  /** Applies the source's migrations to the tables. */
   schemas: SchemaFollower | undefined;
   private readonly tables = new Map<string, TargetTable>();
   private readonly keys = new Map<string | undefined, readonly ForeignKey[]>();

@@ -1,4 +1,9 @@
-// Writes the changes of one batch, whose tables have been adapted to them.
+/**
+ * Writes the changes of one batch in one transaction, after their tables have been adapted to them. The batch is split at each
+ * change that triggers a cascade of a foreign key, which the sink performs itself. With `isolatesConflicts`, a batch that
+ * violates a unique index is halved until the row at fault is found. That row *waits* in memory until a later change frees its
+ * value.
+ */
 import { addTo } from "@moldau/base";
 import { ConstraintError } from "../database/database";
 import { load } from "./bulk-load";

@@ -7,6 +7,7 @@ import { Poller } from "./poller";
 
 const TABLE_LISTS = ["table.whitelist", "table.blacklist", "table.include.list", "table.exclude.list"] as const;
 
+/** A source that polls with SELECT, like Confluent's. An *origin* is one table, or the configured query, and has its own `Poller`. */
 export const jdbcSource = defineSource({
   name: "io.confluent.connect.jdbc.JdbcSourceConnector",
   aliases: ["io.aiven.connect.jdbc.JdbcSourceConnector"],

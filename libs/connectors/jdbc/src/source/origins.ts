@@ -26,6 +26,10 @@ export interface Cursor {
   readonly timestamps: readonly Column[];
 }
 
+/**
+ * Returns the configured query, or else the tables that pass all filters. Whitelist and blacklist have names, and the other
+ * lists have patterns.
+ */
 export async function originsOf(database: Database, settings: SourceSettings): Promise<Origin[]> {
   const { query, "topic.prefix": prefix, "table.whitelist": included, "table.blacklist": excluded } = settings;
   if (query) {
@@ -41,12 +45,12 @@ export async function originsOf(database: Database, settings: SourceSettings): P
   const [includes, excludes] = (["table.include.list", "table.exclude.list"] as const).map((key) =>
     matcherOf(key, settings[key]),
   );
-  const tables = (await database.tables()).filter(
-    ({ namespace, isView, isPartitioned }) =>
-      (types.includes(isView ? "VIEW" : "TABLE") || (isPartitioned && types.includes("PARTITIONED TABLE"))) &&
-      (!catalog || catalog === (database.dialect === "mysql" ? namespace : database.name)) &&
-      (settings["schema.pattern"] || namespace) === namespace,
-  );
+  const tables = (await database.tables()).filter(({ namespace, isView, isPartitioned }) => {
+    const hasType = types.includes(isView ? "VIEW" : "TABLE") || (isPartitioned && types.includes("PARTITIONED TABLE"));
+    const isInCatalog = !catalog || catalog === (database.dialect === "mysql" ? namespace : database.name);
+    const isInSchema = !settings["schema.pattern"] || settings["schema.pattern"] === namespace;
+    return hasType && isInCatalog && isInSchema;
+  });
   return tables
     .filter((table) => included.length === 0 || namesOf(table).some((name) => included.includes(name)))
     .filter((table) => !namesOf(table).some((name) => excluded.includes(name)))
@@ -78,7 +82,10 @@ export async function columnsOf(database: Database, { from, table }: Origin): Pr
   });
 }
 
-/** @throws ConfigError */
+/**
+ * Finds and checks the columns by which the configured mode recognizes new rows.
+ * @throws ConfigError
+ */
 export function cursorOf(origin: Origin, columns: readonly Column[], settings: SourceSettings): Cursor {
   const resolve = (
     key: string,

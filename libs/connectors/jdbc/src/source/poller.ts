@@ -1,4 +1,9 @@
-// Reads the new rows of one table or query.
+/**
+ * Reads the new rows of one table or query (its *origin*). The *cursor* has the columns that order the rows: an incrementing
+ * id, timestamps, or both. Each poll selects the rows after the stored offset, in that order. A transaction that commits late
+ * can add rows before the offset, which are never read. Ranges are therefore counted again later, and missed rows are reported
+ * as an incident.
+ */
 import { isDeepStrictEqual } from "node:util";
 import {
   DataError,

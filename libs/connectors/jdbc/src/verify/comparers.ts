@@ -1,4 +1,7 @@
-// Reads a value of the copy as a value of the source's type. It shares no conversion with the sink, which would hide that conversion's losses.
+/**
+ * Compares a value of the source with the cell that a copy has stored, by bringing both into one canonical text. It shares no
+ * conversion with the sink, because that would hide the losses of the conversion.
+ */
 import type { Schema, Value } from "@moldau/connect";
 import { comparableJson, comparableNumber, comparableText } from "@moldau/connectors-kit";
 import {
@@ -33,10 +36,11 @@ const PLAIN_INSTANT = /^[1-9]\d{3}-[\d-]+T[\d:.]+Z$/;
 const BOOLEANS: Readonly<Record<string, string>> = { t: "1", true: "1", f: "0", false: "0" };
 
 /** Returns a comparer for a form into which the texts of both sides can be brought. */
-function by(normalize: (text: string) => string, schema?: Schema): Comparer {
+function normalizingWith(normalize: (text: string) => string, schema?: Schema): Comparer {
   return { ofValue: (value) => normalize(comparableText(value, schema)!), ofCell: (cell) => normalize(textOf(cell)) };
 }
 
+/** Returns the comparer for a field's schema and the type of its column in the copy. */
 export function comparerOf(
   schema: Schema | undefined,
   column: ColumnType,
@@ -44,8 +48,10 @@ export function comparerOf(
 ): Comparer {
   const { kind, items, nativeName } = column;
   if (items && schema?.type === "array") return arrayComparer(comparerOf(schema.items, items, database), items);
-  if (nativeName === "hstore") return { ...by(comparableJson, schema), select: (name) => `to_json(${name})` };
-  if (nativeName === "money") return { ...by(comparableNumber, schema), select: (name) => `${name}::numeric` };
+  if (nativeName === "hstore")
+    return { ...normalizingWith(comparableJson, schema), select: (name) => `to_json(${name})` };
+  if (nativeName === "money")
+    return { ...normalizingWith(comparableNumber, schema), select: (name) => `${name}::numeric` };
   const logical = schema && logicalTypeOf(schema);
   if (logical) return logicalComparer(logical, { schema, column, zone: database.zone });
   switch (schema?.type) {
@@ -70,12 +76,12 @@ export function comparerOf(
     case "array":
     case "map":
     case "struct":
-      return shapeComparer(database.dialect, nativeName) ?? by(comparableJson, schema);
+      return shapeComparer(database.dialect, nativeName) ?? normalizingWith(comparableJson, schema);
     case "string":
     case undefined:
-      return by(textFormOf(column));
+      return normalizingWith(textFormOf(column));
     default: {
-      const { ofValue, ofCell } = by((text) => BOOLEANS[text] ?? comparableNumber(text));
+      const { ofValue, ofCell } = normalizingWith((text) => BOOLEANS[text] ?? comparableNumber(text));
       return { ofValue, ofCell: kind === "bits" ? bitsOf : ofCell };
     }
   }
@@ -98,7 +104,7 @@ function logicalComparer(
 ): Comparer {
   // A column with a scale of its own pads every value.
   if (type.kind === "decimal")
-    return by(
+    return normalizingWith(
       type.keepsScale && column.kind === "decimal" && column.scale === undefined ? String : comparableNumber,
       schema,
     );
@@ -107,7 +113,8 @@ function logicalComparer(
   switch (type.kind) {
     case "time":
     case "duration":
-      if (column.kind !== "interval") return type.kind === "time" ? by(timeOf, schema) : by(comparableNumber);
+      if (column.kind !== "interval")
+        return type.kind === "time" ? normalizingWith(timeOf, schema) : normalizingWith(comparableNumber);
       return {
         select: (name) => `extract(epoch FROM ${name}) * 1e9`,
         ofValue: (value) => String(type.read(value)),
@@ -115,7 +122,7 @@ function logicalComparer(
       };
     case "date":
     case "timestamp":
-      return by(timestampOf, schema);
+      return normalizingWith(timestampOf, schema);
     case "instant": {
       const ofValue = (value: Value): string => {
         if (column.kind === "instant" && typeof value === "string" && PLAIN_INSTANT.test(value))
@@ -126,16 +133,16 @@ function logicalComparer(
           formatExactTimestamp(nanos + BigInt(zone.offsetMs(Number(nanos / 1_000_000n))) * 1_000_000n),
         );
       };
-      return { ...by(timestampOf), ofValue };
+      return { ...normalizingWith(timestampOf), ofValue };
     }
     case "zonedTime":
-      return by(schema.parameters?.[KEEPS_OFFSET] ? offsetTimeOf : timeOf, schema);
+      return normalizingWith(schema.parameters?.[KEEPS_OFFSET] ? offsetTimeOf : timeOf, schema);
     case "interval":
-      return by((text) => text.replace(/(?<=[A-Z])0[A-Z]/g, "").replace(/T$/, ""));
+      return normalizingWith((text) => text.replace(/(?<=[A-Z])0[A-Z]/g, "").replace(/T$/, ""));
     case "json":
-      return by(comparableJson);
+      return normalizingWith(comparableJson);
     case "uuid":
-      return by((text) => text.toLowerCase());
+      return normalizingWith((text) => text.toLowerCase());
   }
 }
 
@@ -153,11 +160,11 @@ function arrayComparer(item: Comparer, { kind }: ColumnType): Comparer {
 }
 
 function bitsOf(cell: Stored): string {
-  return orAsItIs(textOf(cell), () => String(BigInt(typeof cell === "string" ? `0b0${cell}` : `0x0${hexOf(cell)}`)));
+  return orUnchanged(textOf(cell), () => String(BigInt(typeof cell === "string" ? `0b0${cell}` : `0x0${hexOf(cell)}`)));
 }
 
 function timeOf(text: string): string {
-  return orAsItIs(text, () => formatExactTime(parseExactTime(text)));
+  return orUnchanged(text, () => formatExactTime(parseExactTime(text)));
 }
 
 function offsetTimeOf(text: string): string {
@@ -173,7 +180,7 @@ function timestampOf(text: string): string {
       (_, year: string, rest: string) => `-${String(Number(year) - 1).padStart(4, "0")}${rest}`,
     )
     .replace(/^\d{5}/, "+$&");
-  return orAsItIs(text, () =>
+  return orUnchanged(text, () =>
     formatExactTimestamp(parseExactTimestamp(iso.includes(":") ? iso : `${iso.replace(/Z$/, "")}T00:00`))
       .replace("T00:00:00", "")
       .replace("T", " "),
@@ -181,7 +188,7 @@ function timestampOf(text: string): string {
 }
 
 /** Returns the text unchanged if `read` fails. Text that is invalid in the source's type then differs from every valid value. */
-function orAsItIs(text: string, read: () => string): string {
+function orUnchanged(text: string, read: () => string): string {
   try {
     return read();
   } catch {

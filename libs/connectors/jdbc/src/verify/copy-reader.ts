@@ -10,6 +10,11 @@ import { summedCopy } from "./summed-copy";
 
 const BATCH_ROWS = 200;
 
+/**
+ * Opens the target table of a sample record. The reader brings both the table's rows and the source's records into the same
+ * comparable form: a key, and a text for each of `fields`. A row's *locator* is an SQL condition with which a repair can
+ * delete it.
+ */
 export async function openCopy(
   context: ConnectionContext,
   settings: SinkSettings,

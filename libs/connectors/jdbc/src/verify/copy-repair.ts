@@ -1,4 +1,8 @@
-// Changes the rows that a comparison has found, beside the running sink.
+/**
+ * The sink's side of a repair. The worker compares a source table with its copy in the target, and uses these operations to
+ * write the rows that differ and to delete the extra ones, while the sink keeps running. A *locator* is an SQL condition that
+ * selects one row. `mayCommit` is called while the rows are locked, and the transaction is rolled back if it returns false.
+ */
 import { ConfigError, type CopyRepair, DataError, errorKindOf, type SinkContext } from "@moldau/connect";
 import { COPIES_TABLE, REMOVED_ROWS_TABLE } from "@moldau/connectors-kit";
 import type { ConnectionContext } from "../database/connect";
@@ -66,8 +70,8 @@ export async function openRepair(
     },
     async isSharedBecause(name, source) {
       const table = target.table(name);
-      const heir = await heirOf(table);
-      if (heir) return `the table ${heir} inherits from it`;
+      const inheriting = await inheritingTableOf(table);
+      if (inheriting) return `the table ${inheriting} inherits from it`;
       try {
         const other = await otherWriterOf(table, { connector: context.connectorName, source });
         return (
@@ -98,7 +102,7 @@ export async function openRepair(
 }
 
 /** A capture reads a table without those that inherit from it, so their rows look like extra ones. */
-async function heirOf({ database, quoted }: TargetTable): Promise<string | undefined> {
+async function inheritingTableOf({ database, quoted }: TargetTable): Promise<string | undefined> {
   if (database.dialect !== "postgresql") return undefined;
   const [row] = await database.rows(
     `SELECT relname FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid

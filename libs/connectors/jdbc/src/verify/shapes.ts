@@ -1,7 +1,13 @@
 // Compares Debezium's structs for shapes with the columns of spatial and geometric types.
 import { formatJson, type Struct, type Value } from "@moldau/connect";
 
+/**
+ * A shape in WKB (well-known binary) has a byte for the byte order, four for the type, and then its counts and coordinates. This
+ * flag in the last byte of the type says that an SRID follows it.
+ */
 const EWKB_HAS_SRID = 0x20;
+const LINE_POINTS_START = 9;
+const RING_POINTS_START = 13;
 const SPATIAL = /^(geometry|geography|(multi)?(point|linestring|polygon)|geom(etry)?collection)$/;
 
 interface ShapeComparer {
@@ -14,10 +20,11 @@ const COORDINATES: Readonly<Record<string, (shape: Struct) => unknown[]>> = {
   point: ({ x, y }) => [x, y],
   line: ({ a, b, c }) => [a, b, c],
   circle: ({ center, radius }) => [(center as Struct).x, (center as Struct).y, radius],
-  lseg: (shape) => doublesOf(shape, 9),
-  path: (shape) => doublesOf(shape, 9),
-  polygon: (shape) => doublesOf(shape, 13).slice(0, -2),
-  box: (shape) => doublesOf(shape, 13).filter((_, index) => [0, 1, 4, 5].includes(index)),
+  lseg: (shape) => doublesOf(shape, LINE_POINTS_START),
+  path: (shape) => doublesOf(shape, LINE_POINTS_START),
+  polygon: (shape) => doublesOf(shape, RING_POINTS_START).slice(0, -2),
+  // These are the coordinates of two opposite corners.
+  box: (shape) => doublesOf(shape, RING_POINTS_START).filter((_, index) => [0, 1, 4, 5].includes(index)),
 };
 
 /** Undefined if the column's type is no shape. */
@@ -46,6 +53,7 @@ export function shapeComparer(dialect: "postgresql" | "mysql", typeName = ""): S
   };
 }
 
+/** Returns the same text for plain WKB with a separate SRID as for extended WKB. */
 function spatialText(wkb: Buffer, srid: number): string {
   const hasSrid = wkb[0] === 1 && (wkb[4]! & EWKB_HAS_SRID) !== 0;
   return [

@@ -1,3 +1,7 @@
+/**
+ * The settings of a copy of views: a sink that keeps one PostgreSQL table equal to each of some materialized views of Moldau's
+ * SQL server.
+ */
 import type { ConfigOf, Context } from "@moldau/connect";
 import { checkHttpUrl, tlsKeys, VIEW_OFFSETS_TABLE } from "@moldau/connectors-kit";
 import { connectionKeys } from "../database/connect";

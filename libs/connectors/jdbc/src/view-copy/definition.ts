@@ -1,4 +1,8 @@
-// Gives a table the columns and the key of its view. The table itself is never replaced, so its indexes and grants stay.
+/**
+ * Gives a PostgreSQL table the columns and the key of the SQL view that it copies. `stored` is what the connector has recorded
+ * about the table, and `columns` is the view's present definition. The table itself is never replaced, so its indexes and
+ * grants stay.
+ */
 import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { ConfigError } from "@moldau/connect";

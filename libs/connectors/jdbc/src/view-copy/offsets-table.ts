@@ -17,6 +17,10 @@ export interface StoredView {
   readonly isIntact: boolean;
 }
 
+/**
+ * The table has one row for each copied SQL view. `writer` is a random id of the task that has claimed the row, which fences
+ * earlier tasks. `log` identifies the view's topic, and `next_offset` is the position in it.
+ */
 export class OffsetsTable {
   private readonly quoted: string;
   private readonly schema: string;
@@ -89,7 +93,10 @@ export class OffsetsTable {
     if (await this.exists()) await this.release("true");
   }
 
-  /** Locks the stored views, and returns them in the order of `views`. It waits for the transaction of a lost connection. @throws Error if another task has claimed a table */
+  /**
+   * Locks the stored views, and returns them in the order of `views`. It waits for the transaction of a lost connection.
+   * @throws Error if another task has claimed a table
+   */
   async lock(writer: string): Promise<StoredView[]> {
     const rows = await this.database.rows(`
       SELECT table_name, log, next_offset, columns, t IS NOT NULL, ${isViewTableSql("t")} AND NOT EXISTS (

@@ -1,4 +1,8 @@
-// The client of the SQL server, which knows the commits of the views and formats their rows for PostgreSQL.
+/**
+ * The HTTP client of Moldau's SQL server, for the sink that copies views to PostgreSQL. A *commit* is a set of offsets at
+ * which the topics of all views are consistent with each other. The server returns the latest commit, and the changed rows in
+ * a range of offsets. After an outage, the client tries the next URL.
+ */
 import { ConfigError, RetriableError } from "@moldau/connect";
 import { basicAuthorization, ConnectorHttp, tlsOf } from "@moldau/connectors-kit";
 import { VIEW_CHANGES_PATH, VIEW_COMMIT_PATH } from "@moldau/extensions";

@@ -1,4 +1,5 @@
-// Brings one table from its stored offset to a commit, within a transaction. It either applies changes, or replaces all rows:
+// Brings the PostgreSQL table that copies one SQL view up to date, within a transaction. It follows the view's compacted topic from
+// the stored offset to a commit, which is an offset at which the view is consistent with the others. It either applies changes, or replaces all rows:
 //
 //   updating → loading   compaction has overtaken the table, and may have removed a tombstone
 //   loading  → loading   the load has lasted longer than tombstones are kept, and begins again

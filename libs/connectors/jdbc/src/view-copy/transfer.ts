@@ -1,4 +1,5 @@
-// Reads the changes of all views up to one commit, and writes them to their tables.
+// Reads the changes of all copied SQL views up to one commit, and writes them to their tables. A commit is a set of offsets at
+// which the topics of the views are consistent with each other.
 //
 // Compaction removes a record in favor of a later one, which may belong to a later commit. After reading compacted offsets, the
 // transfer therefore continues to a commit that it requests afterwards, until it has reached one without meeting compaction.

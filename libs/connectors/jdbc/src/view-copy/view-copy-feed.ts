@@ -1,5 +1,9 @@
-// The task of a copy of views. Each transaction moves all tables from one commit of the views to a later one. While one view has no
-// such commit, all tables wait, so that they never show different commits.
+/**
+ * The task of the sink that copies SQL views to PostgreSQL tables. It consumes no topics: the worker calls `wait`, which asks
+ * the SQL server for the next *commit* (offsets at which all views are consistent), and then `write`. Each transaction moves
+ * all tables from one commit to a later one. If the server reports an *obstacle* instead, all tables wait, so that they never
+ * show different commits.
+ */
 import { randomUUID } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
@@ -42,7 +46,7 @@ export class ViewCopyFeed implements SinkFeed {
   private readonly writer = randomUUID();
   private hasClaimed = false;
   private connection: Connection | undefined;
-  private found: (ViewCommit & { readonly latestMs: number }) | undefined;
+  private fetched: (ViewCommit & { readonly latestMs: number }) | undefined;
   private written: Commit | undefined;
   private transfers: readonly TableTransfer[] = [];
   private waiting: Wait | undefined;
@@ -66,12 +70,12 @@ export class ViewCopyFeed implements SinkFeed {
       const views = config.views.map((name, index) => ({ name, position: positions[index] }));
       const isCurrent = this.written !== undefined && this.waiting === undefined;
       const found = await this.server.commit({ views, waitMs: isCurrent ? IDLE_MS : OBSTACLE_PAUSE_MS });
-      this.found = { ...found, latestMs: performance.now() };
+      this.fetched = { ...found, latestMs: performance.now() };
     });
   }
 
   write(): Promise<number> {
-    const { views, obstacle, latestMs } = this.found!;
+    const { views, obstacle, latestMs } = this.fetched!;
     this.dueMs = performance.now() + (obstacle ? OBSTACLE_PAUSE_MS : this.context.config["commit.interval.ms"]);
     return this.withConnection(async (connection) => {
       if (views) return this.writeCommit(connection, { views, latestMs });
@@ -93,10 +97,10 @@ export class ViewCopyFeed implements SinkFeed {
   }
 
   lagSeconds(): number {
-    const { written, waiting, found } = this;
+    const { written, waiting, fetched } = this;
     const secondsSince = (timeMs: number) => (performance.now() - timeMs) / 1000;
     if (waiting || !written) return secondsSince(written?.latestMs ?? this.startedMs);
-    if (this.transfers.length > 0) return secondsSince(found!.latestMs);
+    if (this.transfers.length > 0) return secondsSince(fetched!.latestMs);
     // The server would have ended the wait if the views had changed, unless the task is paused.
     const isIdle = performance.now() - written.latestMs < 2 * IDLE_MS;
     return isIdle ? 0 : secondsSince(written.latestMs);

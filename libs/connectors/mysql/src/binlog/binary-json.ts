@@ -99,6 +99,7 @@ function sizedBytes(document: Buffer, at: number): Buffer {
 
 /** A value of an SQL type, as the server prints it. */
 function formatOpaque(fieldType: number, bytes: Buffer): string {
+  /** Splits a packed date or time into its whole part and its microseconds, which are the low 24 bits. */
   const packed = (): [number, number] => {
     const signed = bytes.readBigInt64LE(0);
     const magnitude = signed < 0n ? -signed : signed;

@@ -1,4 +1,8 @@
-// The definition that a table had when an event was written. The table map decides, and the catalog adds what the map lacks.
+/**
+ * Reconstructs the definition that a table had when a binlog event was written. The table map event that precedes the rows
+ * decides the columns and their types. The catalog, which may be newer, adds what the map lacks, such as defaults, for each
+ * column whose type still matches.
+ */
 import { ConfigError } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { textDecoder } from "../columns/charsets";
@@ -14,6 +18,7 @@ export interface Sources {
 }
 
 const typeNames = new Map<number, string>(Object.entries(FieldType).map(([name, code]) => [code, name]));
+/** The prefix of a BLOB or TEXT type's name, by the number of bytes of its length. */
 const BLOB_PREFIXES = ["", "tiny", "", "medium", "long"];
 const ADDRESS_BYTES: Readonly<Record<string, number>> = { uuid: 16, inet6: 16, inet4: 4 };
 
@@ -43,9 +48,9 @@ export function describeTable(id: TableId, { map, current, charsets }: Sources):
   // MariaDB adds these columns for unique indexes on long values.
   while (/^DB_ROW_HASH_\d+$/.test(logged.at(-1)!.name) && !known.has(logged.at(-1)!.name)) logged.pop();
   const columns = logged.map((column) => {
-    const now = known.get(column.name);
-    if (now === undefined || !isSameType(now, column)) return column;
-    return { ...now, nullable: column.nullable, members: column.members, charset: column.charset };
+    const inCatalog = known.get(column.name);
+    if (inCatalog === undefined || !isSameType(inCatalog, column)) return column;
+    return { ...inCatalog, nullable: column.nullable, members: column.members, charset: column.charset };
   });
   return { ...id, columns, primaryKey: map.primaryKey.flatMap((index) => columns[index]?.name ?? []) };
 }
@@ -88,13 +93,13 @@ function describeColumn(column: MappedColumn, charsets: Sources["charsets"]): Co
   }
 }
 
-function isSameType(now: ColumnDefinition, logged: ColumnDefinition): boolean {
-  if (!isStoredAlike(now, logged) || Boolean(now.unsigned) !== Boolean(logged.unsigned)) return false;
-  return now.type === logged.type || (kindOf(now) === "address" && logged.type === "binary");
+function isSameType(inCatalog: ColumnDefinition, logged: ColumnDefinition): boolean {
+  if (!isStoredAlike(inCatalog, logged) || Boolean(inCatalog.unsigned) !== Boolean(logged.unsigned)) return false;
+  return inCatalog.type === logged.type || (kindOf(inCatalog) === "address" && logged.type === "binary");
 }
 
 /** Compares only what every table map has, whatever `binlog_row_metadata` is. */
-function isStoredAlike(now: ColumnDefinition, logged: ColumnDefinition): boolean {
+function isStoredAlike(inCatalog: ColumnDefinition, logged: ColumnDefinition): boolean {
   const storageOf = (column: ColumnDefinition): string => {
     const kind = kindOf(column);
     if (kind === "address") return "binary";
@@ -103,5 +108,7 @@ function isStoredAlike(now: ColumnDefinition, logged: ColumnDefinition): boolean
     const hasSize = ["decimal", "bit", "timestamp", "datetime", "time"].includes(kind);
     return hasSize ? `${kind}(${column.length ?? 0},${column.scale ?? 0})` : column.type;
   };
-  return storageOf(now) === storageOf(logged) && (ADDRESS_BYTES[now.type] ?? logged.length) === logged.length;
+  return (
+    storageOf(inCatalog) === storageOf(logged) && (ADDRESS_BYTES[inCatalog.type] ?? logged.length) === logged.length
+  );
 }

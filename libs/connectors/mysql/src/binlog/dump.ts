@@ -30,6 +30,11 @@ export interface DumpOptions {
 /** The server does not have the changes after a position. */
 export class PositionLostError extends ConfigError {}
 
+/** A packet of a dump has a status byte, and then the event, whose type follows a timestamp. */
+const EVENT_START = 1;
+const EVENT_TYPE_AT = EVENT_START + 4;
+/** A binlog file begins with a magic number of four bytes. */
+const FIRST_EVENT_POS = 4;
 const HEARTBEAT_NANOS = 1e9;
 const Flag = { nonBlocking: 1, annotateRows: 2, throughGtids: 4 };
 const MARIADB_CAPABILITY_GTID = 4;
@@ -72,7 +77,7 @@ export async function* dumpBinlog(
       for (const packet of packets) {
         hasEnded = isEnd(packet);
         if (hasEnded) return;
-        const event = decoder.decode(packet, 1);
+        const event = decoder.decode(packet, EVENT_START);
         hasStarted ||= event.type === EventType.tableMap || event.type === EventType.heartbeat;
         if (event.type === EventType.transactionPayload) yield* payloadEvents(event, decompress!);
         else yield event;
@@ -85,7 +90,7 @@ export async function* dumpBinlog(
   try {
     const command = await prepareDump(connection, options, context.config["include.query"]);
     for await (const packets of connection.stream(command, context.config["connect.keep.alive.interval.ms"])) {
-      if (!decompress && packets.some((packet) => packet[5] === EventType.transactionPayload)) {
+      if (!decompress && packets.some((packet) => packet[EVENT_TYPE_AT] === EventType.transactionPayload)) {
         const codecs = await import("@moldau/compression");
         decompress = (bytes, bytesMax) => codecs.decompress(codecs.compressionId("zstd")!, bytes, bytesMax);
       }
@@ -99,6 +104,7 @@ export async function* dumpBinlog(
   }
 }
 
+/** Sets the session's variables, and returns the command that starts the dump at the GTIDs or at the file position. */
 async function prepareDump(connection: Connection, options: DumpOptions, withQueries: boolean): Promise<Buffer> {
   const { start, settings, follows, serverId = randomInt(2 ** 30, 2 ** 32) } = options;
   const gtids = settings.usesGtids && start.gtids ? parseGtidSet(start.gtids, settings.flavor) : undefined;
@@ -120,8 +126,14 @@ async function prepareDump(connection: Connection, options: DumpOptions, withQue
       );
     }
     const set = gtids.encode();
-    // The flags, the server id, an empty file name, the position 4, and the set.
-    const fields = [uint(flags | Flag.throughGtids, 2), uint(serverId, 4), uint(0, 4), uint(4, 8), uint(set.length, 4)];
+    // The flags, the server id, an empty file name, the position, and the set.
+    const fields = [
+      uint(flags | Flag.throughGtids, 2),
+      uint(serverId, 4),
+      uint(0, 4),
+      uint(FIRST_EVENT_POS, 8),
+      uint(set.length, 4),
+    ];
     return commandPacket(COM_BINLOG_DUMP_GTID, Buffer.concat([...fields, set]));
   }
 
@@ -132,7 +144,7 @@ async function prepareDump(connection: Connection, options: DumpOptions, withQue
       `Without GTIDs, a dump cannot start after 4 GiB of ${start.file}. Set the offset to the next file.`,
     );
   }
-  const [pos, file] = gtids ? [4, ""] : [start.pos, start.file];
+  const [pos, file] = gtids ? [FIRST_EVENT_POS, ""] : [start.pos, start.file];
   return commandPacket(
     COM_BINLOG_DUMP,
     Buffer.concat([uint(pos, 4), uint(flags, 2), uint(serverId, 4), Buffer.from(file)]),

@@ -40,6 +40,8 @@ export interface BinlogEvent extends BinlogPosition {
 }
 
 const HEADER_BYTES = 19;
+/** The offsets of the fields in an event's header, which begins with the time in seconds. */
+const HeaderAt = { type: 4, serverId: 5, size: 9, nextPos: 13 } as const;
 const CHECKSUM_BYTES = 4;
 /** No event is larger, so this bounds what a compressed event can expand to. */
 export const EVENT_BYTES_MAX = 1024 ** 3;
@@ -58,29 +60,30 @@ export class EventDecoder {
 
   /** For a rotation, `file` and `pos` are where the binlog continues. */
   decode(packet: Buffer, start: number): BinlogEvent {
-    const type = packet[start + 4]!;
+    const type = packet[start + HeaderAt.type]!;
     const size = packet.length - start;
+    // A format description ends with the checksum algorithm (1 is CRC-32) and four bytes for its own checksum.
     if (type === EventType.formatDescription) this.checksumBytes = packet.at(-5) === 1 ? CHECKSUM_BYTES : 0;
     const body = packet.subarray(start + HEADER_BYTES, packet.length - this.checksumBytes);
-    const stated = packet.readUInt32LE(start + 13);
+    const statedNextPos = packet.readUInt32LE(start + HeaderAt.nextPos);
 
     let pos = this.pos;
     if (type === EventType.rotate) {
       this.file = body.toString("utf8", 8);
       this.pos = pos = Number(body.readBigUInt64LE(0));
-    } else if (stated !== 0 && type !== EventType.heartbeat && type !== EventType.formatDescription) {
+    } else if (statedNextPos !== 0 && type !== EventType.heartbeat && type !== EventType.formatDescription) {
       // The header has 32 bits for the position, and a large transaction can take a file past them.
-      const ahead = (stated - this.pos) >>> 0;
-      this.pos = ahead < 2 ** 31 ? this.pos + ahead : stated;
+      const ahead = (statedNextPos - this.pos) >>> 0;
+      this.pos = ahead < 2 ** 31 ? this.pos + ahead : statedNextPos;
       pos = this.pos - size;
     } else if (type === EventType.heartbeat && body.toString() === this.file) {
       // The server does not send the transactions that the reader's GTIDs include.
-      this.pos = pos = Math.max(this.pos, stated);
-    } else if (stated === 0 && isInTransaction(type)) {
+      this.pos = pos = Math.max(this.pos, statedNextPos);
+    } else if (statedNextPos === 0 && isInTransaction(type)) {
       // From MariaDB 11.4, these events state no position.
       this.pos += size;
     }
-    const [seconds, serverId] = [packet.readUInt32LE(start), packet.readUInt32LE(start + 5)];
+    const [seconds, serverId] = [packet.readUInt32LE(start), packet.readUInt32LE(start + HeaderAt.serverId)];
     return { type, seconds, serverId, file: this.file, pos, nextPos: this.pos, body };
   }
 }
@@ -104,8 +107,8 @@ export function* payloadEvents(
   const bytes = fields.get(COMPRESSION) === ZSTD ? decompress(header.bytes(), bytesMax) : header.bytes();
   const reader = new ByteReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   while (reader.remaining > 0) {
-    const inner = reader.bytes(Math.max(HEADER_BYTES, reader.buffer.readUInt32LE(reader.offset + 9)));
-    yield { ...event, type: inner[4]!, body: inner.subarray(HEADER_BYTES) };
+    const inner = reader.bytes(Math.max(HEADER_BYTES, reader.buffer.readUInt32LE(reader.offset + HeaderAt.size)));
+    yield { ...event, type: inner[HeaderAt.type]!, body: inner.subarray(HEADER_BYTES) };
   }
 }
 
@@ -121,8 +124,11 @@ export function isQuery({ type }: BinlogEvent): boolean {
 }
 
 export function parseQuery({ type, body }: BinlogEvent): QueryEvent {
-  const reader = new ByteReader(body, 13 + body.readUInt16LE(11));
-  const database = reader.text(body[8]);
+  // The fixed part of 13 bytes has these two lengths. The status variables, the database and the statement follow it.
+  const databaseBytes = body[8];
+  const statusBytes = body.readUInt16LE(11);
+  const reader = new ByteReader(body, 13 + statusBytes);
+  const database = reader.text(databaseBytes);
   reader.skip(1);
   const sql = type === EventType.compressedQuery ? inflate(reader).toString() : reader.text();
   return { thread: body.readUInt32LE(0), database, sql };
@@ -140,6 +146,10 @@ const operations = ["create", "update", "delete"] as const;
 const threeTypes = (first: number, options?: Omit<RowsEventType, "operation">) =>
   operations.map((operation, index): [number, RowsEventType] => [first + index, { operation, ...options }]);
 
+/**
+ * The types of rows events: version 1 from 23, version 2 from 30, MySQL's partial update, and MariaDB's compressed forms of
+ * both versions.
+ */
 export const rowsEventTypes: ReadonlyMap<number, RowsEventType> = new Map([
   ...threeTypes(23),
   ...threeTypes(30, { hasExtraData: true }),

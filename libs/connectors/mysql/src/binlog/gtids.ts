@@ -32,9 +32,11 @@ const MARIADB_STANDALONE = 1;
 export function parseGtidEvent({ type, body, serverId }: BinlogEvent): GtidEvent {
   if (type === EventType.taggedGtid) return parseTagged(new ByteReader(body));
   if (type === EventType.mariadbGtid) {
+    // MariaDB's event has the number, the domain at byte 8, and flags at byte 12.
     const gtid = gtidOf(`${body.readUInt32LE(8)}-${serverId}`, "-", body.readBigUInt64LE(0));
     return { gtid, commitMicros: undefined, isBegin: (body[12]! & MARIADB_STANDALONE) === 0 };
   }
+  // MySQL's event has flags, the UUID at byte 1, the number at 17, and since MySQL 8.0 a timestamp of seven bytes at 42.
   const gtid = type === EventType.gtid ? gtidOf(formatUuid(body, 1), ":", body.readBigUInt64LE(17)) : undefined;
   // The highest bit of the first timestamp says that the original one differs, and follows.
   let at: number | undefined;
@@ -52,6 +54,7 @@ function parseTagged(reader: ByteReader): GtidEvent {
   const optional = (field: number): bigint | undefined => (has(field) ? varint(reader) : undefined);
   // The format's version, the size, and the last field that a reader must know.
   for (let i = 0; i < 3; i++) varint(reader);
+  // The fields are: 0 flags, 1 UUID, 2 number (signed), 3 tag, 4 and 5 the logical clock, 6 and 7 the commit times.
   optional(0);
   const uuid = Buffer.from(has(1) ? Array.from({ length: 16 }, () => Number(varint(reader))) : []);
   const number = (optional(2) ?? 0n) >> 1n;

@@ -9,8 +9,9 @@ const BYTES_FOR_DIGITS = [0, 1, 1, 2, 2, 3, 3, 4, 4, 4];
 const MICROS_PER_UNIT = [0, 10_000, 100, 1];
 
 /**
- * Groups of nine digits start at the decimal point. The first bit is inverted. A negative number also has all its bits
- * inverted.
+ * Returns a reader that decodes a DECIMAL to text. The digits are stored as big-endian groups of nine, counted from the
+ * decimal point in both directions, so the outermost groups may be shorter. The first bit is inverted. A negative number also
+ * has all its bits inverted.
  */
 export function decimalReader({
   precision,
@@ -20,17 +21,17 @@ export function decimalReader({
   scale: number;
 }): (reader: ByteReader) => string {
   const groups = (digits: number): number[] => Array<number>(Math.floor(digits / 9)).fill(9);
-  const whole = [(precision - scale) % 9, ...groups(precision - scale)].filter(Boolean);
-  const all = [...whole, ...groups(scale), scale % 9].filter(Boolean);
+  const integerGroups = [(precision - scale) % 9, ...groups(precision - scale)].filter(Boolean);
+  const allGroups = [...integerGroups, ...groups(scale), scale % 9].filter(Boolean);
   return (reader) => {
     const inversion = reader.buffer[reader.offset]! & 0x80 ? 0 : 0xff;
     let text = "";
-    for (let group = 0; group < all.length; group++) {
-      const digits = all[group]!;
+    for (let group = 0; group < allGroups.length; group++) {
+      const digits = allGroups[group]!;
       let value = reader.byte() ^ inversion ^ (group === 0 ? 0x80 : 0);
       for (let left = BYTES_FOR_DIGITS[digits]! - 1; left > 0; left--)
         value = value * 256 + (reader.byte() ^ inversion);
-      if (group === whole.length) text = `${text || "0"}.`;
+      if (group === integerGroups.length) text = `${text || "0"}.`;
       if (text !== "") text += String(value).padStart(digits, "0");
       else if (value !== 0) text = String(value);
     }
@@ -39,6 +40,7 @@ export function decimalReader({
   };
 }
 
+/** From the highest bits: the year, the month in 4 bits, and the day in 5. */
 export function readDate(reader: ByteReader): LocalDateTime {
   const packed = reader.uint(3);
   return { year: packed >> 9, month: (packed >> 5) & 15, day: packed & 31, micros: 0 };

@@ -71,7 +71,11 @@ class Outcome {
   }
 }
 
-/** Sets `isUndone`. The events keep their order: a prepared transaction holds its row locks until it is decided. */
+/**
+ * Passes the events on in their order, with `isUndone` on those that were rolled back. The events of a transaction are held
+ * until its outcome is decided, and are then handled a second time to release them. If they grow too large, a second dump
+ * reads ahead for the outcome. The events after a prepared XA transaction wait with it.
+ */
 export async function* markRollbacks(batches: Batches, options: RollbackOptions): AsyncGenerator<BinlogEvent[]> {
   const { heldBytesMax = HELD_BYTES_MAX } = options;
   let outcome: Outcome | undefined;

@@ -13,7 +13,10 @@ import { FieldType, type MappedColumn } from "./table-map";
 type ValueReader = (reader: ByteReader) => RawValue;
 type BytesDecoder = (buffer: Buffer, start: number, end: number) => RawValue;
 
-/** `definitions` has a gap for each column whose value is not needed. */
+/**
+ * Returns a function that reads one row image: a bitmap of nulls, and then the other values. `definitions` has a gap for each
+ * column whose value is not needed.
+ */
 export function rowReader(
   columns: readonly MappedColumn[],
   definitions: readonly (ColumnDefinition | undefined)[],
@@ -24,7 +27,8 @@ export function rowReader(
     const nulls = reader.skip(bitmapBytes);
     const row = new Array<RawValue>(readers.length);
     for (let index = 0; index < readers.length; index++) {
-      row[index] = reader.buffer[nulls + (index >> 3)]! & (1 << (index & 7)) ? null : readers[index]!(reader);
+      const isNull = reader.buffer[nulls + (index >> 3)]! & (1 << (index & 7));
+      row[index] = isNull ? null : readers[index]!(reader);
     }
     return row;
   };

@@ -64,6 +64,7 @@ export function parseStatement(sql: string, options: { database: string; lowersN
 }
 
 function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
+  // OR begins CREATE OR REPLACE, which drops what exists.
   const dropsTables = tokens.accept("OR") || type === "DROP";
   tokens.skipAll("REPLACE", "ONLINE");
   // MariaDB's ALTER IGNORE deletes the rows that a new unique index rejects, and cuts values that do not fit.

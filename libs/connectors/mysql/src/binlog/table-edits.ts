@@ -1,5 +1,9 @@
-// What CREATE TABLE and ALTER TABLE do to the names and the order of columns, to the members of ENUM and SET, and to the
-// primary key. A table map has everything else.
+/**
+ * Parses CREATE TABLE and ALTER TABLE into *edits*: what they do to the names and the order of columns, to the members of ENUM
+ * and SET, and to the primary key. The binlog's table map events have everything else. Whatever cannot be parsed with
+ * certainty becomes the edit `unknown`. The patterns match the result of `Tokens.keywords`, which is in upper case, with `?`
+ * for anything quoted.
+ */
 import type { TableId } from "@moldau/connectors-change-capture";
 import type { Tokens } from "./tokens";
 
@@ -119,12 +123,8 @@ function parseColumn(tokens: Tokens, names: Pick<ColumnEdit, "name" | "from">): 
   const type = tokens.take()?.toUpperCase() ?? "";
   const items = (type === "ENUM" || type === "SET") && tokens.accept("(") ? tokens.list() : undefined;
   // What a backslash means depends on the session's SQL mode, and a replacement character shows another character set.
-  if (
-    items?.some(({ next = "" }) => !/^['"][^\\\ufffd]*$/.test(next)) ||
-    names.name.includes("\ufffd") ||
-    !/^\w+$/.test(type)
-  )
-    return UNKNOWN;
+  const hasUnclearMember = items?.some(({ next = "" }) => !/^['"][^\\\ufffd]*$/.test(next));
+  if (hasUnclearMember || names.name.includes("\ufffd") || !/^\w+$/.test(type)) return UNKNOWN;
   const members = items?.map((item) => item.text().replace(/ +$/, ""));
   // The catalog shows a default in utf8mb3, with a question mark for each character of four bytes.
   const isShownExactly = !/[\u{10000}-\u{10ffff}]/u.test(tokens.rest);

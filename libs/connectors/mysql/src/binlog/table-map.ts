@@ -83,6 +83,7 @@ const WITH_SIZE_BYTE: number[] = [
 /** Where the names of the database and of the table start, after the table's number and the flags. */
 export const NAMES_START = 8;
 
+/** Returns the offset after the two names. Each has a byte for its length, and a final zero. */
 export function namesEnd(body: Buffer): number {
   const second = NAMES_START + body[NAMES_START]! + 2;
   return second + body[second]! + 2;
@@ -152,7 +153,7 @@ export function parseTableMap(body: Buffer, flavor: Flavor): TableMap {
   return { columns, primaryKey };
 }
 
-/** MariaDB's binlog_row_metadata=NO_LOG leaves out even the signs and the character sets. */
+/** Whether the map has the signs of numbers and the character sets of text, which MariaDB's binlog_row_metadata=NO_LOG leaves out. */
 export function hasTypeDetails({ columns }: TableMap): boolean {
   return columns.every(({ type, unsigned, collationId }) =>
     NUMERIC.includes(type) ? unsigned !== undefined : !CHARACTER.includes(type) || collationId !== undefined,

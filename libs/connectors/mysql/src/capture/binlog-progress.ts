@@ -1,4 +1,6 @@
-// Where the reader is in the binlog, and which events an earlier task has already written.
+// Tracks where the reader is in the binlog, and which events an earlier task has already written. A *group* is a transaction, or a
+// statement outside of one. A dump can start only at a group, so an offset within a transaction has the group's position and the
+// number of its events that were handled. After a restart, those events are read again, and `isWritten` identifies them.
 //
 //   between groups --GTID--> announced --BEGIN--> open --XID, COMMIT, ROLLBACK, XA PREPARE--> between groups
 //   announced --any other statement--> between groups
@@ -109,6 +111,10 @@ export class BinlogProgress {
     this.group = this.written = undefined;
   }
 
+  /**
+   * The index of the current event, counted as in the stored offset. An offset without an id is Debezium's, which also counts
+   * MariaDB's ANNOTATE_ROWS events.
+   */
   private indexFor(written: TransactionProgress, group: Group): number {
     return written.id === undefined ? group.events + this.annotations : group.events;
   }

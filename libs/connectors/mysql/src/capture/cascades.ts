@@ -1,4 +1,7 @@
-// The server logs no rows for the actions of foreign keys.
+/**
+ * MySQL logs no rows for the actions of foreign keys, such as ON DELETE CASCADE. With `provide.cascade.metadata`, an event
+ * that triggers such actions gets a header with the foreign keys, so that a sink can perform them itself.
+ */
 import { isDeepStrictEqual } from "node:util";
 import type { Header, SourceItem, SourceRecord } from "@moldau/connect";
 import { cascadesFrom, cascadesHeader, type ForeignKey } from "@moldau/connectors-kit";

@@ -1,4 +1,9 @@
-// Turns binlog events into batches of records. Each batch ends with a checkpoint, so records carry no offsets.
+/**
+ * Turns binlog events into batches of records. Each batch ends with a *checkpoint*, an item that carries only the source
+ * offset, so records carry no offsets. After a restart within a transaction, the events that an earlier task has written are
+ * handled again, and their records are discarded. Between transactions, the stream lets incremental snapshots insert their
+ * rows.
+ */
 import { type Checkpoint, ConfigError, type SourceItem } from "@moldau/connect";
 import { eventTime, type IncrementalSnapshots, type TableId } from "@moldau/connectors-change-capture";
 import {
@@ -79,7 +84,7 @@ export class ChangeStream {
     const { end, context, snapshots } = this.options;
     for await (const events of batches) {
       let lagMs: number | undefined;
-      let complete = this.out.length;
+      let lengthBeforeEvent = this.out.length;
       let hasEnded = false;
       try {
         for (const event of events) {
@@ -91,11 +96,11 @@ export class ChangeStream {
           if (event.type === EventType.heartbeat) lagMs = 0;
           else if (this.progress.group) lagMs = Math.max(0, Date.now() - event.seconds * 1000);
           if (this.out.length >= BATCH_RECORDS) yield await this.takeBatch();
-          complete = this.out.length;
+          lengthBeforeEvent = this.out.length;
         }
       } catch (error) {
         // The changes before the failing event are still delivered.
-        this.out.length = Math.min(complete, this.out.length);
+        this.out.length = Math.min(lengthBeforeEvent, this.out.length);
         if (this.out.length > 0) yield await this.takeBatch();
         throw error;
       }
@@ -212,7 +217,7 @@ export class ChangeStream {
     if (statement.kind === "begin") return this.begin(event, thread);
 
     const out = this.outFor(event);
-    const endIfAlone = (): void => (this.progress.group?.id === undefined ? this.end(event) : undefined);
+    const endUnlessInTransaction = (): void => (this.progress.group?.id === undefined ? this.end(event) : undefined);
     switch (statement.kind) {
       case "commit":
         return this.end(event);
@@ -224,17 +229,17 @@ export class ChangeStream {
         break;
       case "truncate":
         if (!selection.hasTable(statement.table) || filter?.passes(statement.table) === "none") break;
-        return this.truncate(out, statement.table, event).then(endIfAlone);
+        return this.truncate(out, statement.table, event).then(endUnlessInTransaction);
       case "database":
         if (statement.dropsTables) this.options.history.dropDatabase(statement.database);
         if (!selection.schemaChanges || !selection.hasDatabase(statement.database)) break;
         out.push(selection.schemaChanges.ofDatabase(statement.database, sql, this.provenanceOfDdl(event)));
         break;
       case "tables":
-        return this.alter(out, statement.changes, { sql, event }).then(endIfAlone);
+        return this.alter(out, statement.changes, { sql, event }).then(endUnlessInTransaction);
       case "other":
     }
-    endIfAlone();
+    endUnlessInTransaction();
   }
 
   private async truncate(out: SourceItem[], id: TableId, event: BinlogEvent): Promise<void> {

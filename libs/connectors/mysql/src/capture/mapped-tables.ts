@@ -34,7 +34,10 @@ interface Known {
 /** Applications that create tables with ever new names must not fill the memory. */
 const KNOWN_TABLES_MAX = 20_000;
 
-/** The tables that rows events refer to. A table map is parsed only if it differs from the table's previous one. */
+/**
+ * In the binlog, a table map event describes a table and gives it a number, to which the following rows events refer. This
+ * class turns table maps into decoders for those rows. A map is parsed only if it differs from the table's previous one.
+ */
 export class MappedTables {
   private readonly byName = new Map<string, Known>();
   private readonly byNumber = new Map<number, MappedTable | null>();
@@ -88,6 +91,10 @@ export class MappedTables {
     );
   }
 
+  /**
+   * Returns the function that handles the unlogged cascades of the table's changes. A capture checks the child tables, and any
+   * other connector reports an incident, unless the user has set `provide.cascade.metadata`.
+   */
   private async cascadeReporterOf(definition: TableDefinition): Promise<MappedTable["reportCascades"]> {
     const { catalog, selection, context, settings } = this.options;
     const { namespace } = definition;
@@ -113,6 +120,7 @@ export class MappedTables {
     reportIncident(log, incident("versioned-table", { subject: qualifiedName(id), topics: [tableTopic(config, id)] }));
   }
 
+  /** Returns the definition for a table map. If the map lacks the names of columns, the schema history supplies them. */
   private async describe(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableDefinition> {
     const { catalog, history, selection } = this.options;
     const [current, charsets] = [await catalog.table(id), await catalog.charsets()];

@@ -1,4 +1,8 @@
-// DDL can change or rename all rows of a table without an event.
+/**
+ * DDL can change or rename all rows of a table without a row event in the binlog. This module reads each table change, and
+ * marks the table as *suspect* if its topic may no longer match it, so that the two are compared. A suspicion's `reach` is
+ * `changed` if only values may differ, and `removed` if the topic may also have keys that the table no longer has.
+ */
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import type { TableChange } from "../binlog/statements";
 import type { TableEdit } from "../binlog/table-edits";
@@ -28,18 +32,21 @@ export function noteMigration(
 ): void {
   const { states } = selection.capture;
   const name = qualifiedName(table);
+  // The state remembers the names of dropped and renamed tables, because their topics still have the old rows.
   const isAbsent = state?.get(`absent:${name}`) !== undefined;
-  const left = type === "DROP" ? table : renamedFrom;
+  const vacatedName = type === "DROP" ? table : renamedFrom;
   if (isAbsent) state.set(`absent:${name}`, null);
-  if (left && states.hasEvents(left) !== false) state?.set(`absent:${qualifiedName(left)}`, "true");
-  if (left) states.noteAbsent(left);
+  if (vacatedName && states.hasEvents(vacatedName) !== false)
+    state?.set(`absent:${qualifiedName(vacatedName)}`, "true");
+  if (vacatedName) states.noteAbsent(vacatedName);
   if (type === "DROP") return states.noteDropped(table);
   if (selection.hasTable(table)) {
     states.noteCreated(table);
     states.noteRedefined(table);
   }
   if (type === "CREATE") {
-    if (isReplacing || isAbsent || (!isConditional && states.hasEvents(table)))
+    const existedBefore = isReplacing || isAbsent;
+    if (existedBefore || (!isConditional && states.hasEvents(table)))
       states.suspect(table, { cause: `${name} was replaced by another table`, reach: "removed" });
     return;
   }
@@ -48,12 +55,13 @@ export function noteMigration(
     if (selection.hasTable(table)) return states.suspect(table, { cause, reach: "removed" });
     return log.warn(`${cause}, which the filters leave out, so its changes are no longer captured.`);
   }
-  // Copies keep the values of a dropped column, and fill an added one with the default that its next event has.
+  // Copies keep the values of a dropped column, and fill an added one with the default that its next event has. The state
+  // remembers such columns, because a later edit of them can make the copies differ.
   const entry = `columns:${name}`;
   const stored = JSON.parse(state?.get(entry) ?? "[]") as [column: string, position: string][];
   // The state can be ahead of the offset, and a statement that is read again must not find its own columns.
-  const repeated = stored.findIndex(([, each]) => each === position);
-  const earlier = repeated < 0 ? stored : stored.slice(0, repeated);
+  const ownIndex = stored.findIndex(([, each]) => each === position);
+  const earlier = ownIndex < 0 ? stored : stored.slice(0, ownIndex);
   const remembered = earlier.map(([column]) => column);
   const dropped = edits.flatMap((edit) => (edit.kind === "drop" ? edit.from : []));
   const added = edits.flatMap((edit) => (edit.kind === "column" && edit.from === undefined ? edit.name : []));
@@ -66,8 +74,8 @@ export function noteMigration(
   for (const edit of edits) {
     const cause = causeOf(edit, [...remembered, ...dropped]);
     const renamesKey = "name" in edit && "from" in edit && edit.from !== edit.name && key.includes(edit.name);
-    const movesRows =
-      renamesKey || edit.kind === "key" || edit.kind === "rows" || (edit.kind === "column" && edit.isKey);
+    const changesKey = edit.kind === "key" || (edit.kind === "column" && edit.isKey);
+    const movesRows = renamesKey || changesKey || edit.kind === "rows";
     const isUnlikely = rarelyChangesValues(edit, [...remembered, ...dropped]) || undefined;
     if (cause)
       states.suspect(table, { cause: `In ${name}, ${cause}`, reach: movesRows ? "removed" : "changed", isUnlikely });

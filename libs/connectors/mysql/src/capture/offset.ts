@@ -35,6 +35,9 @@ export interface Offset extends DumpStart {
   readonly schemaVersion?: string | undefined;
 }
 
+/** A binlog file begins with a magic number of four bytes. */
+const FIRST_EVENT_POS = 4;
+
 /** The progress of a snapshot that has not begun. Its table sorts before all others. */
 export const NOTHING_READ: SnapshotProgress = { table: { namespace: "", name: "" } };
 
@@ -56,7 +59,7 @@ export function formatOffset({ seconds, file, pos, gtids, transaction, snapshot,
   };
 }
 
-/** Undefined if Debezium stopped during its snapshot, which has to start again. @throws ConfigError */
+/** Parses and checks a stored offset. Returns undefined if Debezium stopped during its snapshot, which has to start again. */
 export function parseOffset(stored: Position): Offset | undefined {
   const invalid = (name: string, expected: string): Error =>
     new ConfigError(`The field ${name} of the offset must be ${expected}. Correct or delete the offset.`);
@@ -78,7 +81,7 @@ export function parseOffset(stored: Position): Offset | undefined {
   const transaction = events > 0 ? { events, rows: count("row"), id: text("in_transaction") } : undefined;
   const offset = {
     file,
-    pos: Math.max(pos, 4),
+    pos: Math.max(pos, FIRST_EVENT_POS),
     gtids,
     transaction,
     schemaVersion: /^\w+:\d+$/.exec(text("schema_version") ?? "")?.[0],

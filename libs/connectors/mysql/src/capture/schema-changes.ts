@@ -104,6 +104,7 @@ function tableOf({ charset, primaryKey, columns }: TableDefinition): Struct {
   return { defaultCharsetName: charset, primaryKeyColumnNames: primaryKey, columns: columns.map(columnOf) };
 }
 
+/** As in Debezium, an ENUM has the length 1, and a SET counts one character for each member and each comma. */
 function lengthOf({ members, type, length }: ColumnDefinition) {
   if (!members) return length;
   return type === "enum" ? 1 : 2 * members.length - 1;

@@ -1,4 +1,9 @@
-// Without `provide.cascade.metadata`, nothing tells the readers of a topic that a foreign key has changed its rows.
+/**
+ * MySQL logs no rows for the actions of foreign keys, so the topics of child tables miss them. A plain connector reports that
+ * as an incident (`cascadeReporter`). A capture, which keeps its topics equal to its tables, marks the child tables as suspect
+ * instead, so that they are compared with their topics (`cascadeSuspector`). A *dependent* is a table with a foreign key, and
+ * a *link* is such a key with its columns.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { reportIncident, type Struct, type Value } from "@moldau/connect";
 import {
@@ -23,10 +28,10 @@ import type { Selection } from "./selection";
 export function cascadeReporter(
   { log, config }: Pick<ReadContext, "log" | "config">,
   parent: TableDefinition,
-  all: readonly Dependent[],
+  dependents: readonly Dependent[],
 ): ((change: Record<"before" | "after", RawRow | null>) => void) | undefined {
   const unreported = new Set(
-    all.filter((each) => each.parent === parent.name && each.parentNamespace === parent.namespace),
+    dependents.filter((each) => each.parent === parent.name && each.parentNamespace === parent.namespace),
   );
   if (unreported.size === 0) return undefined;
   const key = parent.columns.flatMap(({ name }, index) => (parent.primaryKey.includes(name) ? index : []));
@@ -48,24 +53,26 @@ export function cascadeSuspector(
   { dependents, foreignKeys }: { dependents: readonly Dependent[]; foreignKeys: readonly ForeignKey[] },
 ): ReturnType<typeof cascadeReporter> {
   const name = qualifiedName(parent);
-  const all = dependents
+  const edges = dependents
     .filter(({ onUpdate, onDelete }) => /CASCADE|SET/.test(onUpdate + onDelete))
     .map((each) => ({ each, child: qualifiedName(each), parent: `${each.parentNamespace}.${each.parent}` }));
-  const descendants = descendantsOf(name, all);
-  const active = all.filter((edge) => edge.parent === name || descendants.has(edge.parent));
-  const reached = new Set(active.flatMap(({ each, child }) => (selection.hasTable(each) ? child : [])));
+  const descendants = descendantsOf(name, edges);
+  const reachableEdges = edges.filter((edge) => edge.parent === name || descendants.has(edge.parent));
+  const reached = new Set(reachableEdges.flatMap(({ each, child }) => (selection.hasTable(each) ? child : [])));
   if (reached.size === 0) return undefined;
 
-  const linksOf = ({ each, child, parent: above }: (typeof all)[number]): Link[] => {
+  const linksOf = ({ each, child, parent: above }: (typeof edges)[number]): Link[] => {
     const isVisible = each.namespace === parent.namespace && each.parentNamespace === parent.namespace;
     return foreignKeys
       .filter((key) => isVisible && reached.has(child) && key.table === each.name && key.parent === each.parent)
       .map(({ columns, parentColumns }) => ({ child, columns, parent: above, parentColumns }));
   };
   // No topic shows the rows below a key of another database, or below a table that is not captured.
-  const blind = active.filter((edge) => linksOf(edge).length === 0);
-  const unknown = new Set(blind.flatMap(({ child }) => [child, ...descendantsOf(child, active)]));
-  const links = [...new Map(active.flatMap(linksOf).map((link) => [JSON.stringify(link), link])).values()];
+  const edgesWithoutLinks = reachableEdges.filter((edge) => linksOf(edge).length === 0);
+  const fullyCompared = new Set(
+    edgesWithoutLinks.flatMap(({ child }) => [child, ...descendantsOf(child, reachableEdges)]),
+  );
+  const links = [...new Map(reachableEdges.flatMap(linksOf).map((link) => [JSON.stringify(link), link])).values()];
   const referencedRow = referencedValues(parent, links);
 
   const referenced = foreignKeys.flatMap((key) =>
@@ -78,7 +85,8 @@ export function cascadeSuspector(
     if (!before || (after && indexes.every((index) => isDeepStrictEqual(before[index], after[index])))) return;
     // After an update, the children can have keys that no record has.
     const row = after ? undefined : referencedRow?.(before);
-    for (const child of reached) if (!row || unknown.has(child)) states.suspect(child, cascadeSuspicion(name, child));
+    for (const child of reached)
+      if (!row || fullyCompared.has(child)) states.suspect(child, cascadeSuspicion(name, child));
     for (const [child, cause] of row ? deletionCauses(name, [row], { links, depth: 0 }) : [])
       states.suspect(child, cascadeSuspicion(name, child), cause);
   };

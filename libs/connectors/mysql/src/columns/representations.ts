@@ -103,11 +103,16 @@ const factories: { [K in Kind]: Factory<K> } = {
   }),
 };
 
-/** The schema has the column's optionality and default. The conversion throws a DataError for a value that does not fit. */
+/**
+ * Returns a column's schema, with its optionality and default, and the conversion of its values. A zero date such as
+ * 0000-00-00 becomes null, or in a NOT NULL column the default or the epoch. The conversion throws a DataError for a value
+ * that does not fit.
+ */
 export function representationOf(column: ColumnDefinition, modes: Modes, origin: Origin): Representation<RawValue> {
   const kind = kindOf(column);
   const create = (origin: Origin) => factories[kind](column, modes, origin) as Representation<RawValue>;
   const { schema, convert } = create(origin);
+  // `epoch` stays null for the types that have no zero date.
   let epoch: ReturnType<typeof convert> | null = null;
   if (kind === "timestamp") epoch = "1970-01-01T00:00:00Z";
   else if (kind.startsWith("date")) epoch = convert(EPOCH);
@@ -178,6 +183,7 @@ function geometryOf(bytes: Buffer): Struct {
   return { wkb: bytes.subarray(4), srid: bytes.length < 4 ? null : bytes.readUInt32LE(0) || null };
 }
 
+/** MySQL stores a point as an SRID of 4 bytes, a WKB header of 5 bytes, and two doubles. */
 function pointOf(bytes: Buffer): Struct {
   if (bytes.length < 25) throw new DataError("The point is empty. Correct the row.");
   return { x: bytes.readDoubleLE(9), y: bytes.readDoubleLE(17), ...geometryOf(bytes) };

@@ -1,11 +1,15 @@
-// Stores the outlines of tables (see outline.ts) in the task's state. The state can be ahead of the stored offset after a
-// crash, so each entry has a version, which counts DDL statements, and the offset names the version that belongs to it. That
-// name, `EPOCH:VERSION`, is called a mark.
+/**
+ * Stores the outline of each table (its column names, ENUM and SET members, and primary key) in the task's state. After a
+ * crash, the state can be ahead of the stored offset. Each table therefore has a list of entries with a version, which counts
+ * DDL statements. The offset has a *mark*, `EPOCH:VERSION`, and a new task ignores all later versions. A dropped database is
+ * stored as an entry with an empty table name.
+ */
 import { randomBytes } from "node:crypto";
 import type { SourceState } from "@moldau/connect";
 import type { TableId } from "@moldau/connectors-change-capture";
 import type { Outline } from "./outline";
 
+/** `unknown` means that the table may exist, but that its outline cannot be derived. `absent` means that no such table is known. */
 export type Entry = Outline | "unknown" | "absent";
 type Versions = (readonly [version: number, entry: Entry])[];
 

@@ -35,6 +35,7 @@ export function applyEdits(outline: Outline, edits: readonly TableEdit[]): Outli
   };
   const columns = outline.columns.flatMap(edited);
   const indexOf = (name: string): number => columns.findIndex((column) => isSame(column.name, name));
+  // Drops, renames and redefinitions are applied above. This loop adds the new columns, moves columns, and sets the key.
   let key: readonly string[] = edits.some(({ kind }) => kind === "key")
     ? []
     : outline.primaryKey.flatMap((name) => edited({ name }).map((each) => each.name));

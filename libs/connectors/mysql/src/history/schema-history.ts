@@ -1,4 +1,5 @@
-// The columns that each table has at the reader's position, for table maps without names.
+// Tracks the columns that each table has at the reader's position. With binlog_row_metadata=MINIMAL, the binlog's table maps lack
+// the column names, the members of ENUM and SET, and the primary key. An *outline* supplies them.
 //
 // An outline comes from the catalog only if the binlog proves that the table has not been altered since that position.
 // From then on, it follows the DDL statements. If neither is possible, the task fails: it never guesses.
@@ -62,6 +63,7 @@ export class SchemaHistory {
     this.store.dropDatabase(name);
   }
 
+  /** Updates the outlines for the table changes of one DDL statement. */
   async apply(changes: readonly TableChange[], event: BinlogEvent): Promise<void> {
     const { store } = this;
     const { selection, state } = this.options;
@@ -80,7 +82,10 @@ export class SchemaHistory {
     if (unknown.length > 0) await this.learn(unknown, endOf(event));
   }
 
-  /** @throws ConfigError */
+  /**
+   * Returns the table map with the outline's names added.
+   * @throws ConfigError
+   */
   async complete(id: TableId, map: TableMap, event: BinlogEvent): Promise<TableMap> {
     const entry = this.store.get(id);
     const completed =

@@ -85,6 +85,7 @@ export class Catalog implements TableCatalog {
     );
     const unique = parts.filter(({ isUnique }) => Number(isUnique) === 1);
     for (const part of unique) indexes.set(part.id, [...(indexes.get(part.id) ?? []), part.name ?? ""]);
+    // MariaDB adds a hidden column for each unique hash index, which appears in the binlog.
     const hashes = new Set(
       unique.filter(({ type }) => type === "HASH" && table.engine !== "MEMORY").map(({ id }) => id),
     );

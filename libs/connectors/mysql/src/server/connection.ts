@@ -45,6 +45,7 @@ export class Connection {
       wake();
     };
 
+    // The driver's listeners are removed for the duration of the response, so that it does not parse these packets.
     const driverListeners = socket.listeners("data") as ((chunk: Buffer) => void)[];
     socket.removeAllListeners("data").on("data", onData).on("close", onClose).write(command);
     try {

@@ -4,6 +4,9 @@ const HEADER_BYTES = 4;
 const PART_BYTES = 0xff_ffff;
 /** No server sends more than 1 GiB in one payload (`max_allowed_packet`). */
 const PARTS_MAX = 65;
+const ERROR_PACKET = 0xff;
+const EOF_PACKET = 0xfe;
+const SQLSTATE_MARKER = "#".charCodeAt(0);
 
 export const COM_QUIT = 0x01;
 export const COM_QUERY = 0x03;
@@ -20,6 +23,7 @@ export function commandPacket(command: number, body: Buffer = Buffer.alloc(0)): 
 export class PacketSplitter {
   private chunks: Buffer[] = [];
   private length = 0;
+  /** The size of the next packet, or of its header while that is incomplete. `chunks` holds `length` bytes of it. */
   private needed = HEADER_BYTES;
   private readonly parts: Buffer[] = [];
 
@@ -52,14 +56,15 @@ export class PacketSplitter {
 
 /** Whether the payload ends a result or a binlog dump. @throws the server's error, with its `errno` */
 export function isEnd(payload: Buffer): boolean {
-  if (payload[0] === 0xff) {
-    const message = payload.toString("utf8", payload[3] === 0x23 ? 9 : 3);
+  if (payload[0] === ERROR_PACKET) {
+    // The code has two bytes. Then come an optional "#" with a SQLSTATE of five characters, and the message.
+    const message = payload.toString("utf8", payload[3] === SQLSTATE_MARKER ? 9 : 3);
     throw Object.assign(new Error(message), {
       errno: payload.readUInt16LE(1),
       sqlState: payload.toString("latin1", 4, 9),
     });
   }
-  return payload[0] === 0xfe && payload.length < PART_BYTES;
+  return payload[0] === EOF_PACKET && payload.length < PART_BYTES;
 }
 
 /** The error codes of MySQL and MariaDB that the connector handles. */

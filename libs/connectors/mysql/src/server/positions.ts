@@ -5,6 +5,9 @@ import type { Connection } from "./connection";
 import { Errno, hasErrno } from "./packets";
 import type { ServerSettings } from "./server-settings";
 
+/** A binlog file begins with a magic number of four bytes. */
+const FIRST_EVENT_POS = 4;
+
 export async function binlogStatus(connection: Connection, settings: ServerSettings): Promise<Record<string, string>> {
   // MySQL 8.2 renamed the statement.
   const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
@@ -22,7 +25,7 @@ export async function endOfBinlog(connection: Connection, settings: ServerSettin
 
 export async function startOfBinlog(connection: Connection, settings: ServerSettings): Promise<DumpStart> {
   const [oldest] = await show(connection, "BINARY LOGS");
-  const position = { file: oldest!.Log_name!, pos: 4 };
+  const position = { file: oldest!.Log_name!, pos: FIRST_EVENT_POS };
   if (settings.flavor === "mariadb") return withMariadbGtids(connection, position);
   const [purged] = settings.usesGtids ? await connection.query("SELECT @@GLOBAL.gtid_purged AS gtids") : [];
   return { ...position, gtids: purged?.gtids!.replace(/\s/g, "") };

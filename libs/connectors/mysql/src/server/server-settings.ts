@@ -26,7 +26,8 @@ export async function readSettings(connection: Connection): Promise<ServerSettin
   const flavor = variables.version?.includes("MariaDB") ? "mariadb" : "mysql";
   const usesGtids = flavor === "mariadb" || variables.gtid_mode === "ON";
   const [major = 0, minor = 0] = variables.version!.split(".").map(Number);
-  const logsCascades = flavor === "mysql" && major * 100 + minor >= 906;
+  const isVersion96OrLater = major * 100 + minor >= 906;
+  const logsCascades = flavor === "mysql" && isVersion96OrLater;
   return { flavor, usesGtids, logsCascades, lowersNames: variables.lower_case_table_names === "1", variables };
 }
 

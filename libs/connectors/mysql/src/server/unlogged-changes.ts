@@ -21,14 +21,14 @@ export async function unloggedChanges(
   tables: readonly TableId[],
 ): Promise<string[]> {
   const warnings = [...selection.capture.warningsFor(tables), ...(await unmatchedPatterns(connection, selection))];
-  const about = (names: readonly string[], text: string): void => {
+  const warnAbout = (names: readonly string[], text: string): void => {
     if (names.length > 0) warnings.push(`${text}: ${[...new Set(names)].slice(0, NAMES_MAX).join(", ")}.`);
   };
 
   const { Binlog_Do_DB: included, Binlog_Ignore_DB: ignored = "" } = await binlogStatus(connection, settings);
   const isLogged = (name: string): boolean =>
     included ? included.split(",").includes(name) : !ignored.split(",").includes(name);
-  about(
+  warnAbout(
     tables.map(({ namespace }) => namespace).filter((name) => !isLogged(name)),
     `Because of the server's option ${included ? "binlog-do-db" : "binlog-ignore-db"}, no change of these databases is captured`,
   );
@@ -44,7 +44,7 @@ export async function unloggedChanges(
     const versioned = await connection.query<TableId>(
       "SELECT TABLE_SCHEMA AS namespace, TABLE_NAME AS name FROM information_schema.TABLES WHERE TABLE_TYPE = 'SYSTEM VERSIONED'",
     );
-    about(
+    warnAbout(
       versioned.filter((id) => selection.hasTable(id)).map(qualifiedName),
       "System-versioned tables are not supported: their first change fails the task, or their history appears as rows. Add them to table.exclude.list",
     );
@@ -53,7 +53,7 @@ export async function unloggedChanges(
   if (context.properties["provide.cascade.metadata"] !== undefined || settings.logsCascades) return warnings;
   for (const namespace of [...new Set(tables.map((table) => table.namespace))].slice(0, NAMES_MAX)) {
     const children = await new Catalog(connection, settings.flavor).dependents(namespace);
-    about(
+    warnAbout(
       children.filter((id) => selection.hasTable(id)).map(qualifiedName),
       "The server does not log the cascading actions of foreign keys, so the topics of these tables lack them. Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys",
     );

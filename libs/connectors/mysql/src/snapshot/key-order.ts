@@ -1,4 +1,8 @@
-// The order in which a snapshot reads the rows of a table, and keys as text in offsets and as literals in SQL.
+/**
+ * A snapshot reads a table in the order of its primary key, and continues after the last key that it has read. This module
+ * turns such a key into texts for the offset (`format`), and those back into SQL literals that compare as the column does
+ * (`literal`). ENUM and SET columns sort by their numbers, not by their text, so those numbers stand for them.
+ */
 import { crc32 } from "node:zlib";
 import { ConfigError, type Struct } from "@moldau/connect";
 import { type Instant, isoTimestamp } from "@moldau/connectors-change-capture";

@@ -28,9 +28,11 @@ export class ReadRowsFilter implements ChangeFilter {
   passes(table: TableId): "all" | "some" | "none" {
     if (this.last?.table === table) return this.last.passes;
     const { progress, order } = this.options;
-    const place = this.options.includes(table) ? compareTables(table, progress.table) : -1;
-    const ofReached = place === 0 && order ? "some" : "all";
-    const passes = place > 0 ? "none" : ofReached;
+    // A table outside the snapshot counts as one that has been read.
+    const comparison = this.options.includes(table) ? compareTables(table, progress.table) : -1;
+    let passes: "all" | "some" | "none" = "all";
+    if (comparison > 0) passes = "none";
+    else if (comparison === 0 && order) passes = "some";
     this.last = { table, passes };
     return passes;
   }

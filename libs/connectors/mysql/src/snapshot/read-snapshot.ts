@@ -1,10 +1,14 @@
-// The snapshot. An offset always describes one state: the rows up to its key, as they were at its binlog position.
-//
-// A read view does not survive a restart. To continue, the task opens a new one, brings the rows that it has already read to
-// the new view's position with the binlog, and then reads the remaining rows from that view.
-//
-// A capture lets migrations pass, and continues in the same way when it has given way to one, or meets a table that one has changed.
-// It leaves a table that stays locked to an incremental snapshot, and with `snapshot.initial.incremental` all tables that allow one.
+/**
+ * Reads the initial snapshot of the tables, in a *read view*: a transaction that sees the database at one binlog position. An
+ * offset always describes one state: the rows up to its key, as they were at its binlog position.
+ *
+ * A read view does not survive a restart. To continue, the task opens a new one, brings the rows that it has already read to
+ * the new view's position with the binlog (`catchUp`), and then reads the remaining rows from that view.
+ *
+ * A capture (a connector with `tableTopics`, which repairs its own topics) never makes a migration wait. It ends its view
+ * instead, and continues in the same way. It leaves a table that stays locked to an incremental snapshot, and with
+ * `snapshot.initial.incremental` all tables that allow one.
+ */
 import { ConfigError, type SourceItem } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { dumpTransactions } from "../binlog/dump";
@@ -43,6 +47,10 @@ interface ViewEnd {
   readonly hasTimedOut?: boolean;
 }
 
+/**
+ * Reads tables until the snapshot is complete, or until the view has to end. In that case, the returned offset still has
+ * `snapshot`.
+ */
 async function* readInOneView(
   task: Task,
   { offset: interrupted, hasTimedOut = false }: { offset: Offset | undefined; hasTimedOut?: boolean },
@@ -64,6 +72,7 @@ async function* readInOneView(
     else if (!context.isDryRun) yield* describeTables(task, view);
     const position = { ...view.position, schemaVersion: history.mark };
     const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
+    // The table of the progress is unread too if it has a key, because it has then been read only in part.
     const unread = view.tables.filter(
       (id) =>
         compareTables(id, progress.table) >= (progress.key ? 0 : 1) &&

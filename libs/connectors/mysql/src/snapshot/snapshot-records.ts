@@ -30,7 +30,11 @@ export function snapshotProvenance({ file, pos }: DumpStart, snapshot: SnapshotM
   };
 }
 
-/** Collects the records of a snapshot. It holds one row back, because the last row of each table is marked. */
+/**
+ * Collects the records of a snapshot, and the checkpoints that carry its offsets. As in Debezium, `source.snapshot` marks the
+ * first and the last row of each table and of the snapshot, and is "true" for the others. Each row is therefore held back
+ * until the next one shows whether it was the last.
+ */
 export class SnapshotRecords {
   private out: SourceItem[] = [];
   private heldRow: RawRow | undefined;
@@ -58,12 +62,12 @@ export class SnapshotRecords {
 
   add(from: SnapshotTable, row: RawRow): void {
     if (from === this.current) {
-      this.release(this.heldMarker);
+      this.writeHeldRow(this.heldMarker);
       this.heldMarker = "true";
     } else {
       const isFirst = this.options.isFirst && this.current === undefined;
       if (this.current) {
-        this.release("last_in_data_collection");
+        this.writeHeldRow("last_in_data_collection");
         this.checkpoint({ table: this.current.table.definition });
       }
       this.current = from;
@@ -86,7 +90,7 @@ export class SnapshotRecords {
 
   /** The last batch. Its checkpoint is the position from which the binlog continues. */
   finish(): SourceItem[] {
-    if (this.current) this.release("last");
+    if (this.current) this.writeHeldRow("last");
     this.checkpoint(undefined);
     return this.out.splice(0);
   }
@@ -95,7 +99,7 @@ export class SnapshotRecords {
   interrupt(): { readonly items: SourceItem[]; readonly offset: Offset } {
     // A table without an order has been read completely, and would have to start again.
     if (this.current && !this.current.order) {
-      this.release("last_in_data_collection");
+      this.writeHeldRow("last_in_data_collection");
       this.checkpoint({ table: this.current.table.definition });
     }
     return { items: this.take(), offset: { ...this.options.position, snapshot: this.progress } };
@@ -114,7 +118,7 @@ export class SnapshotRecords {
     this.progress = snapshot;
   }
 
-  private release(marker: SnapshotMarker): void {
+  private writeHeldRow(marker: SnapshotMarker): void {
     const { context, selection, position } = this.options;
     const { table } = this.current!;
     const row = this.heldRow!;

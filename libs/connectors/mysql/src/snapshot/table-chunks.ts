@@ -1,4 +1,8 @@
-// The chunks of incremental snapshots and of `moldau connect verify`.
+/**
+ * Reads a table in chunks, in the order of its key, for incremental snapshots and for `moldau connect verify`. For a snapshot
+ * (`isInStream`), a chunk must include all changes that the binlog has delivered, and must not make the stream wait for a
+ * lock.
+ */
 import { ConfigError, type SourceRecord, type TableReader } from "@moldau/connect";
 import {
   type Chunk,
@@ -42,7 +46,7 @@ const TRANSIENT_ERRORS = [
   Errno.tableDefinitionChanged,
 ];
 
-const WAITING = " FOR SHARE";
+const WAITING_LOCK = " FOR SHARE";
 
 export class TableChunks implements ChunkSource<BinlogPosition> {
   /** Converters cache their work by the identity of a schema, so an unchanged table keeps its schemas. */
@@ -72,21 +76,26 @@ export class TableChunks implements ChunkSource<BinlogPosition> {
     const { isInStream, settings } = this.options;
     if (isInStream && (await this.isLocked(request.table))) return undefined;
     if (!isInStream || settings.flavor === "mariadb") return this.attempt(request, "");
+    // Each attempt that meets a locked row is repeated with a quarter of the rows. Only a read of one row waits.
     for (let { rowsMax } = request; rowsMax > 1; rowsMax >>= 2) {
       const chunk = await this.attempt({ ...request, rowsMax }, " FOR SHARE NOWAIT");
       if (chunk) return chunk;
     }
-    return this.attempt({ ...request, rowsMax: 1 }, WAITING);
+    return this.attempt({ ...request, rowsMax: 1 }, WAITING_LOCK);
   }
 
+  /** Reads a chunk with the locking clause. Returns undefined if it must be tried again. */
   private async attempt(request: ChunkRequest, locking: string): Promise<Chunk | undefined> {
     const { connection, catalog, isInStream } = this.options;
-    const delivered = isInStream && locking === "" && (await this.endOfLog());
+    const deliveredPosition = isInStream && locking === "" && (await this.endOfLog());
     // READ COMMITTED locks no gaps. The transaction keeps the table's definition from changing.
-    await connection.query(`SET TRANSACTION ISOLATION LEVEL ${delivered ? "REPEATABLE READ" : "READ COMMITTED"}`);
-    await connection.query(`START TRANSACTION READ ONLY${delivered ? ", WITH CONSISTENT SNAPSHOT" : ""}`);
+    await connection.query(
+      `SET TRANSACTION ISOLATION LEVEL ${deliveredPosition ? "REPEATABLE READ" : "READ COMMITTED"}`,
+    );
+    await connection.query(`START TRANSACTION READ ONLY${deliveredPosition ? ", WITH CONSISTENT SNAPSHOT" : ""}`);
     try {
-      if (delivered && comparePositions(await filePositionOfReadView(connection), delivered) < 0) return undefined;
+      if (deliveredPosition && comparePositions(await filePositionOfReadView(connection), deliveredPosition) < 0)
+        return undefined;
       if (!isInStream) await lockTable(connection, request.table);
       else if (!(await catalog.holdTable(request.table))) return undefined;
       return await this.readInTransaction(request, locking);
@@ -114,7 +123,7 @@ export class TableChunks implements ChunkSource<BinlogPosition> {
 
     const start = after?.order === order.description ? after.values : undefined;
     const select = selectStatement(table, order, start, filter ?? (keys && order.among(keys)));
-    const sql = `${locking === WAITING ? briefly(select) : select} LIMIT ${rowsMax}${locking}`;
+    const sql = `${locking === WAITING_LOCK ? briefly(select) : select} LIMIT ${rowsMax}${locking}`;
     const rows: RawRow[] = [];
     let bytes = 0;
     for await (const batch of tableRows(connection, definition, sql)) {

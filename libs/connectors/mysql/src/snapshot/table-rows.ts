@@ -42,6 +42,7 @@ export async function* tableRows(
   table: TableDefinition,
   sql: string,
 ): AsyncGenerator<RawRow[]> {
+  // A result has a packet with the number of columns, one for each column, an end packet, the rows, and another end packet.
   const names: string[] = [];
   let columnCount: number | undefined;
   let readRow: ((packet: Buffer) => RawRow) | undefined;
@@ -82,7 +83,7 @@ function columnNameOf(definition: Buffer): string {
 }
 
 function rowReader({ columns }: TableDefinition, names: readonly string[]): (packet: Buffer) => SelectedRow {
-  const numbered = names.map((name) => (name.endsWith(NUMBER_SUFFIX) ? parseInt(name) : -1));
+  const memberNumberIndexes = names.map((name) => (name.endsWith(NUMBER_SUFFIX) ? parseInt(name) : -1));
   const indexes = names.map((name) => columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase()));
   const readers = indexes.map((index) => (index < 0 ? undefined : textReader(columns[index]!)));
   return (packet) => {
@@ -93,8 +94,8 @@ function rowReader({ columns }: TableDefinition, names: readonly string[]): (pac
       const start = reader.skip(isNull ? 1 : reader.packed());
       const read = readers[at];
       if (read) row[indexes[at]!] = isNull ? null : read(packet, start, reader.offset);
-      else if (numbered[at]! >= 0)
-        (row.memberNumbers ??= [])[numbered[at]!] = packet.toString("latin1", start, reader.offset);
+      else if (memberNumberIndexes[at]! >= 0)
+        (row.memberNumbers ??= [])[memberNumberIndexes[at]!] = packet.toString("latin1", start, reader.offset);
     }
     return row;
   };

@@ -16,7 +16,10 @@ const DENIED = "42501";
  */
 const OVERTAKEN = ["42710", "23505", "42704", "42P01", "3F000", "22023"];
 
-/** `first-start` precedes the snapshot of all tables. */
+/**
+ * `first-start` precedes the snapshot of all tables, `restart` is any later start, and `review` is the periodic check of a
+ * running task.
+ */
 export type Occasion = "first-start" | "restart" | "review";
 
 export interface Alignment {
@@ -27,7 +30,10 @@ export interface Alignment {
   readonly waitingOids: ReadonlySet<number>;
 }
 
-/** @throws ConfigError if there is no publication, and none can be created */
+/**
+ * Creates the publication if it is missing, and adds and drops tables until it matches the filters.
+ * @throws ConfigError if there is no publication, and none can be created
+ */
 export async function alignPublication(
   scope: TableScope,
   connection: Connection,
@@ -44,14 +50,15 @@ export async function alignPublication(
   if (identities.hasChanged) all = await listTables(connection, config);
   if (existing === undefined) {
     // A capture that has run before can continue with a publication that has no tables.
-    const whole =
+    const statementForAdministrator =
       config.capture && occasion === "restart" ? creation(scope) : publicationStatement(scope, undefined, all)!;
-    if ((await attempt(connection, creation(scope))) === "denied") throw publicationDenied(whole);
+    if ((await attempt(connection, creation(scope))) === "denied") throw publicationDenied(statementForAdministrator);
   }
 
-  // Publishing a table without a usable replica identity makes the application's updates fail. Debezium does so at a start.
-  const mayAdd = (table: ListedTable) =>
-    occasion !== "review" || (table.isOwned && table.hasReplicaIdentity && !table.rejection);
+  // Publishing a table without a usable replica identity makes the application's updates fail, so a review adds no such table.
+  // A start does, as in Debezium.
+  const isSafeToPublish = (table: ListedTable) => table.isOwned && table.hasReplicaIdentity && !table.rejection;
+  const mayAdd = (table: ListedTable) => occasion !== "review" || isSafeToPublish(table);
   const { added, dropped } = memberChanges(scope, existing, { all, mayAdd });
   const isPostponed =
     config.capture && occasion !== "first-start" && added.length > 0 && (await isRestoring(connection));

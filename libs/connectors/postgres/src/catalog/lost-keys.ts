@@ -12,19 +12,23 @@ import { alteration, isOwnPublication, type Publication } from "./publication";
 import { REJECTION_CAUSE, REJECTIONS } from "./rejections";
 import { FIRST_USER_OID, type ListedTable } from "./tables";
 
-/** A commit reaches the log before other sessions see it, so even the first look waits. */
+/** A commit reaches the log before other sessions see it, so even the first poll waits. */
 const PAUSE_MS_MIN = 250;
 /** With many tables, the pause grows so that the server spends at most 2 % of its time on this. */
-const PAUSE_PER_LOOK = 50;
+const PAUSE_PER_POLL = 50;
 /** The publication belongs to another role, or the table is gone or no longer published. */
 const NOT_REMOVABLE = ["42501", "42P01", "42704"];
 
+/**
+ * Polls the catalog for tables that have lost or regained their replica identity. When the stream has advanced, `hasChanged`
+ * starts a timer, and its first call after that timer runs the query.
+ */
 export class IdentityWatch {
   private lsn = 0;
   private pauseMs = PAUSE_MS_MIN;
   private timer: NodeJS.Timeout | undefined;
   private isDue = false;
-  /** The OIDs of the tables whose updates the server would reject, as of the last look. Undefined if there are none. */
+  /** The OIDs of the tables whose updates the server would reject, as of the last poll. Undefined if there are none. */
   private rejecting: string | undefined;
 
   /** `wake` makes the stream's wait return, even if the server is idle. */
@@ -36,7 +40,7 @@ export class IdentityWatch {
   /** Whether a table has lost or regained its identity. `lsn` is the position of the stream. */
   async hasChanged(lsn: Lsn): Promise<boolean> {
     const before = this.rejecting;
-    if (this.isDue) await this.look();
+    if (this.isDue) await this.poll();
     if (lsn > this.lsn && this.timer === undefined) {
       this.lsn = lsn;
       this.timer = setTimeout(() => {
@@ -51,7 +55,7 @@ export class IdentityWatch {
     clearTimeout(this.timer);
   }
 
-  private async look(): Promise<void> {
+  private async poll(): Promise<void> {
     const connection = await this.ports.open();
     const startedMs = performance.now();
     const [row] = await connection.query<{ oids: string | null }>(
@@ -59,7 +63,7 @@ export class IdentityWatch {
        WHERE relkind = 'r' AND relpersistence = 'p' AND c.oid >= ${FIRST_USER_OID} AND ${REJECTION_CAUSE} IS NOT NULL`,
       [this.scope.config["publication.name"]],
     );
-    this.pauseMs = Math.max(PAUSE_MS_MIN, PAUSE_PER_LOOK * (performance.now() - startedMs));
+    this.pauseMs = Math.max(PAUSE_MS_MIN, PAUSE_PER_POLL * (performance.now() - startedMs));
     [this.rejecting, this.timer, this.isDue] = [row!.oids ?? undefined, undefined, false];
   }
 }
@@ -107,6 +111,8 @@ export function reportWithdrawn(
       return `${qualifiedName(table)} is no longer captured, because ${cause}, so PostgreSQL would reject its updates.`;
     })
     .join(" ");
+  // The state has the last message, so only a change is reported. A start also resolves an incident that an earlier task has
+  // left.
   if (message === (state?.get(key) ?? "") && (message !== "" || !isStart)) return;
   state?.set(key, message || null);
   if (message === "") return log.incidents?.resolve(key);

@@ -1,4 +1,9 @@
-// Keeps the publication in line with the captured tables, and reports what the server will not send.
+/**
+ * Keeps the publication in line with the captured tables, and reports what the server will not send. A *review* runs at each
+ * start of the task, and periodically afterwards. It alters the publication, updates the states of the tables, and compares
+ * the catalog with the previous review. A table's `rejection` says why PostgreSQL would reject its updates while it is
+ * published.
+ */
 import { addTo } from "@moldau/base";
 import {
   type IncrementalSnapshots,
@@ -21,8 +26,8 @@ const OPERATIONS: Readonly<Record<string, string>> = { c: "insert", u: "update",
 const LOCK_PAUSE_MS = 200;
 
 /**
- * Returns the tables that it has added to an existing publication. At a start, it must precede the creation of the slot,
- * because the server decodes changes with the catalog of their time.
+ * Reviews the publication, and returns the tables that it has added to an existing one. At a start, it must precede the
+ * creation of the slot, because the server decodes changes with the catalog of their time.
  */
 export async function reviewPublication(
   scope: TaskScope,
@@ -39,7 +44,7 @@ export async function reviewPublication(
   if (occasion !== "review")
     for (const warning of await unmatchedPatterns(scope, connection, { all, publication: existing }))
       scope.warnOnce(warning);
-  return report(scope, connection, alignment, occasion);
+  return reportAlignment(scope, connection, alignment, occasion);
 }
 
 /**
@@ -63,7 +68,11 @@ export function readAddedTables(
   }
 }
 
-async function report(
+/**
+ * Reports the result of an alignment as warnings, incidents and table states. Returns the tables that have joined the
+ * publication.
+ */
+async function reportAlignment(
   scope: TableScope,
   connection: Connection,
   { all, existing, waitingOids }: Alignment,
@@ -209,7 +218,7 @@ export function publicationWarnings(
   const unpublished = unpublishedTables(scope, publication, all).filter((table) => !isWaiting(table));
   const captured = capturedTables(scope, publication, all);
   const name = config["publication.name"];
-  const about = (affected: readonly TableId[], text: string) =>
+  const warningAbout = (affected: readonly TableId[], text: string) =>
     affected.length > 0 ? [`${text}: ${listOf(affected)}.`] : [];
   const isFiltered = Boolean(config["table.include.list"]?.length);
   const unsent = publication.skipped.filter((op) => !config["skipped.operations"].some((each) => each === op));
@@ -227,15 +236,15 @@ export function publicationWarnings(
       (op) =>
         `The publication ${name} leaves out every ${OPERATIONS[op]}, so copies will differ. Change its publish option, or add ${op} to skipped.operations.`,
     ),
-    ...about(
+    ...warningAbout(
       unpublished.filter(({ isLogged }) => !isLogged),
       "These tables are unlogged, so their changes are not captured until ALTER TABLE … SET LOGGED",
     ),
-    ...about(
+    ...warningAbout(
       unpublished.filter(({ isLogged }) => isLogged),
       `The publication ${name} lacks these tables, so their changes are not captured until ALTER PUBLICATION adds them`,
     ),
-    ...about(
+    ...warningAbout(
       all.filter((table) => isFiltered && table.isPartitioned && !publication.isViaRoot && capture.captures(table)),
       "These tables are captured only through their partitions. Include those, or use publish.via.partition.root",
     ),
@@ -243,11 +252,11 @@ export function publicationWarnings(
       ({ message, remedy }) =>
         `${message} ${remedy} A new filtered publication with skip.tables.without.key leaves them out.`,
     ),
-    ...about(
+    ...warningAbout(
       captured.filter((table) => table.hasOtherIdentity),
       "The replica identity of these tables lacks their primary key. Deletes need REPLICA IDENTITY FULL, or the index's columns in message.key.columns",
     ),
-    ...about(
+    ...warningAbout(
       publication.hasGeneratedColumns || config.capture ? [] : generated,
       "These generated columns are left out, unless a publication of PostgreSQL 18 includes them (publish_generated_columns)",
     ),

@@ -11,6 +11,7 @@ export interface Publication {
   readonly hasAllTables: boolean;
   /** Whether changes of partitions are reported as changes of the partitioned table. */
   readonly isViaRoot: boolean;
+  /** The tables under whose names the server sends changes. */
   readonly tableOids: readonly number[];
   /** The tables that the publication names. A partitioned table stands for its partitions, including future ones. */
   readonly memberOids: readonly number[];
@@ -112,17 +113,15 @@ function wantedMembers(
 ): ListedTable[] {
   const published = new Set(existing?.tableOids);
   const captured = new Set(
-    capturedTables(scope, existing, all).filter(
-      (table) =>
-        table.isLogged && !isSkipped(scope.config, existing, table) && (published.has(table.oid) || mayAdd(table)),
-    ),
+    capturedTables(scope, existing, all)
+      .filter((table) => table.isLogged && !isSkipped(scope.config, existing, table))
+      .filter((table) => published.has(table.oid) || mayAdd(table)),
   );
   if (existing?.isViaRoot ?? scope.config["publish.via.partition.root"]) return [...captured];
   const ancestorsOf = (tables: readonly ListedTable[]) => new Set(tables.flatMap(({ ancestorOids }) => ancestorOids));
-  const [used, excluded] = [
-    ancestorsOf([...captured]),
-    ancestorsOf(all.filter((table) => !table.isPartitioned && !captured.has(table))),
-  ];
+  // These are the partitioned tables with a captured partition, and those with a partition that is not captured.
+  const used = ancestorsOf([...captured]);
+  const excluded = ancestorsOf(all.filter((table) => !table.isPartitioned && !captured.has(table)));
   const parents = new Set(
     all.filter(({ oid, isOwned }) => isOwned && used.has(oid) && !excluded.has(oid)).map(({ oid }) => oid),
   );
@@ -181,7 +180,10 @@ export function publicationStatement(
   return creation(scope, added);
 }
 
-/** @throws ConfigError if `publication.autocreate.mode` does not allow it */
+/**
+ * Returns the CREATE PUBLICATION statement.
+ * @throws ConfigError if `publication.autocreate.mode` does not allow it
+ */
 export function creation(scope: TableScope, tables: readonly ListedTable[] = []): string {
   const { config } = scope;
   const name = identifier(config["publication.name"]);

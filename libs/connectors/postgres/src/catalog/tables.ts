@@ -136,8 +136,8 @@ export async function listTables(connection: Connection, config: PostgresConfig)
 }
 
 /**
- * Describes a table. A dropped table has no columns. Only reading the row filter locks the table, because a default names no
- * column.
+ * Describes a table as the publication shows it. A dropped table has no columns. Only reading the row filter locks the table,
+ * which `withRowFilter: false` avoids.
  */
 export async function describeTable(
   scope: TableScope,
@@ -183,10 +183,13 @@ export async function describeTable(
     rowFilter = null,
     hasStored,
   } = isStreamed ? await publishedPart(scope, connection, { oid, withRowFilter }) : {};
-  const sent = all.filter(
-    ({ number, isGenerated, isStored }) =>
-      numbers?.includes(number) ?? (!isStreamed || !isGenerated || (isStored && hasStored)),
-  );
+  // `numbers` is the publication's column list. Without one, the stream lacks only generated columns, unless they are stored
+  // and the publication includes those.
+  const isSentByDefault = ({ isGenerated, isStored }: (typeof all)[number]) => !isGenerated || (isStored && hasStored);
+  const sent = all.filter((column) => {
+    const { number } = column;
+    return numbers?.includes(number) ?? (!isStreamed || isSentByDefault(column));
+  });
   // A column list may be meant to withhold the values from which a column is generated.
   const wanted = scope.config.capture && !numbers ? all : sent;
   const denied = wanted.filter((column) => column.isDenied && !sent.includes(column));

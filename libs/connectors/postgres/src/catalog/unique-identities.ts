@@ -8,7 +8,7 @@ import { isRestoring } from "./activity";
 import type { ListedTable } from "./tables";
 
 /** The table or its index has been dropped or altered since it was listed. */
-const OVERTAKEN = /^(42|0A|3F)/;
+const CHANGED_MEANWHILE = /^(42|0A|3F)/;
 
 /**
  * For each table that qualifies, the index with the fewest columns among those that the server accepts (ATExecReplicaIdentity).
@@ -43,8 +43,8 @@ export async function usableIndexes(
 }
 
 /**
- * Sets the replica identities. A table that has since received a primary key returns to DEFAULT, because its deletes would lack
- * that key.
+ * Sets the replica identities. A table that has since received a primary key returns to DEFAULT, because its deletes would
+ * lack that key. `waitingOids` are the tables that must be tried again, because they are locked or being restored.
  */
 export async function chooseIdentities(
   scope: TableScope,
@@ -68,7 +68,7 @@ export async function chooseIdentities(
         waitingOids.push(table.oid);
       else context.log.info(`${qualifiedName(table)} now has REPLICA IDENTITY ${identity}.`);
     } catch (error) {
-      if (!OVERTAKEN.test(codeOf(error) ?? "")) throw error;
+      if (!CHANGED_MEANWHILE.test(codeOf(error) ?? "")) throw error;
     }
   }
   return { hasChanged: waitingOids.length < wanted.size, waitingOids };

@@ -9,6 +9,8 @@ import type { PostgresConfig } from "../config";
 import { codeOf, connectionError, LOCK_NOT_AVAILABLE, NO_TLS } from "./remedies";
 import { tlsOptions } from "./tls-options";
 
+/** The server returns this if pg_hba.conf has no entry for the connection, which may depend on TLS. */
+const INVALID_AUTHORIZATION = "28000";
 const CONNECT_TIMEOUT_MS = 15_000;
 /**
  * A statement that waits for a lock holds a snapshot, for which CREATE INDEX CONCURRENTLY waits in turn. It must give up well
@@ -44,10 +46,13 @@ export class Connection {
     const tls = mode !== "disable" && (await tlsOptions(context));
     const attempt = (ssl: ConnectionOptions | false) => new Connection(context, kind, ssl).connect();
     try {
+      // As in libpq, `allow` tries plain text first and then TLS, and `prefer` does the reverse.
       return await attempt(mode !== "allow" && tls).catch((error: Error) => {
-        if (mode === "allow" && codeOf(error) === "28000") return attempt(tls).catch(() => Promise.reject(error));
+        if (mode === "allow" && codeOf(error) === INVALID_AUTHORIZATION)
+          return attempt(tls).catch(() => Promise.reject(error));
         if (mode === "prefer" && error.message === NO_TLS) return attempt(false);
-        if (mode === "prefer" && codeOf(error) === "28000") return attempt(false).catch(() => Promise.reject(error));
+        if (mode === "prefer" && codeOf(error) === INVALID_AUTHORIZATION)
+          return attempt(false).catch(() => Promise.reject(error));
         throw error;
       });
     } catch (error) {
@@ -149,6 +154,7 @@ export class Connection {
   }
 
   private async repeating<T>(sql: string, send: () => Promise<T>): Promise<T> {
+    // The status I means idle, outside a transaction.
     const isRepeatable = this.repeatsIfLocked && this.client.getTransactionStatus() === "I" && !/^\s*BEGIN\b/.test(sql);
     for (;;) {
       try {

@@ -8,7 +8,11 @@ const BATCH_ITEMS_MAX = 250;
 /** The parts of the driver's connection that its type declarations omit. */
 type CopyWire = Wire & { sendCopyFromChunk(chunk: Buffer): void };
 
-/** A statement that responds with CopyData messages: COPY TO STDOUT or START_REPLICATION. Pass it to `client.query`. */
+/**
+ * A statement that responds with CopyData messages: COPY TO STDOUT or START_REPLICATION. Pass it to `client.query` of the
+ * driver pg, which calls its `handle…` methods. It queues the decoded messages for `next`, and pauses the socket while the
+ * queue is full.
+ */
 export class CopyStream<Item> implements Submittable {
   private wire: CopyWire | undefined;
   private queue: Item[] = [];

@@ -2,6 +2,15 @@
 import { ConfigError, errorKindOf } from "@moldau/connect";
 import type { PostgresConfig } from "../config";
 
+const SqlState = {
+  invalidPassword: "28P01",
+  invalidAuthorization: "28000",
+  unknownDatabase: "3D000",
+  insufficientPrivilege: "42501",
+  undefinedObject: "42704",
+  tooManyConnections: "53300",
+} as const;
+
 export const NO_TLS = "The server does not support SSL connections";
 
 export function codeOf(error: unknown): string | undefined {
@@ -16,12 +25,12 @@ export function connectionError(cause: unknown, config: PostgresConfig): Error {
   const problem = `The connection to PostgreSQL at ${config["database.hostname"]}:${config["database.port"]} failed: ${reason}.`;
   const wrong = (key: keyof PostgresConfig, remedy: string) => new ConfigError(`${problem} ${remedy}`, { key, cause });
 
-  if (code === "28P01" || reason.startsWith("SASL"))
+  if (code === SqlState.invalidPassword || reason.startsWith("SASL"))
     return wrong("database.password", "Check database.user and database.password.");
-  if (code === "28000")
+  if (code === SqlState.invalidAuthorization)
     return wrong("database.user", "Check database.user, database.sslmode and the server's pg_hba.conf.");
-  if (code === "3D000") return wrong("database.dbname", "Check database.dbname.");
-  if (code === "42501") {
+  if (code === SqlState.unknownDatabase) return wrong("database.dbname", "Check database.dbname.");
+  if (code === SqlState.insufficientPrivilege) {
     return wrong(
       "database.user",
       "The role needs the CONNECT permission and the REPLICATION attribute (ALTER ROLE … REPLICATION).",
@@ -39,7 +48,7 @@ export function connectionError(cause: unknown, config: PostgresConfig): Error {
     return wrong("database.sslrootcert", "Set database.sslrootcert to the CA that signed the server's certificate.");
   }
   const remedy =
-    code === "53300"
+    code === SqlState.tooManyConnections
       ? "Close other connections, or raise max_connections and max_wal_senders."
       : "Check database.hostname and database.port, and that the server is running.";
   return new Error(`${problem} ${remedy}`, { cause });
@@ -49,13 +58,14 @@ export function connectionError(cause: unknown, config: PostgresConfig): Error {
 export function taskError(cause: unknown, config: PostgresConfig): unknown {
   const { message, detail, severity } = cause as Error & { detail?: string; severity?: string };
   const code = codeOf(cause) ?? "";
+  // These are Node's socket errors such as ECONNRESET, connection exceptions (08), and a shutdown of the server (57P0).
   if (/^(E[A-Z]{3,}|08...|57P0.)$/.test(code) || /^Connection terminated|connection error/.test(message)) {
     const server = `${config["database.hostname"]}:${config["database.port"]}`;
     return new Error(`The connection to PostgreSQL at ${server} was lost: ${message}.`, { cause });
   }
   if (severity === undefined) return cause;
   const problem = `PostgreSQL reported an error: ${message}.${detail ? ` ${detail}` : ""}`;
-  if (code === "42501")
+  if (code === SqlState.insufficientPrivilege)
     return new ConfigError(`${problem} Grant the permission to ${config["database.user"]}.`, { cause });
   if (isPublicationLost(cause, config)) return missingPublication(problem, cause);
   return new Error(problem, { cause });
@@ -68,7 +78,7 @@ class MissingPublicationError extends ConfigError {}
  */
 export function isPublicationLost(error: unknown, config: PostgresConfig): boolean {
   if (error instanceof MissingPublicationError) return true;
-  return codeOf(error) === "42704" && (error as Error).message.includes(config["publication.name"]);
+  return codeOf(error) === SqlState.undefinedObject && (error as Error).message.includes(config["publication.name"]);
 }
 
 export function missingPublication(problem: string, cause?: unknown): ConfigError {

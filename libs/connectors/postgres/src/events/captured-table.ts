@@ -1,4 +1,8 @@
-// Converts the rows of one version of a table from text to values.
+/**
+ * Converts the rows of one version of a table from PostgreSQL's text to Connect's values, and holds the builder of their
+ * events. A *tuple* has the text of all columns that the server sends. A *row* has only the values of `columns`: those that
+ * have a mapped type and appear in the key or the value of records.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, formatJson, type Schema, type Value } from "@moldau/connect";
 import { qualifiedName, type Row, type TableEvents, type TableId, tableTopic } from "@moldau/connectors-change-capture";
@@ -53,6 +57,7 @@ export class CapturedTable {
     types: CatalogTypes,
   ) {
     this.columns = table.columns.flatMap((column, index) => this.mapColumn(column, index, types) ?? []);
+    // The events are created twice, because only their first layout shows which columns are used.
     this.events = this.createEvents();
     const { keyFields, valueFields } = this.events.layout;
     this.keyIndexes = keyFields.map(({ index }) => this.columns[index]!.index);
@@ -162,6 +167,10 @@ export class CapturedTable {
     );
   }
 
+  /**
+   * Returns the value of a column without text. Undefined makes the event use the placeholder for a large value that was not
+   * sent.
+   */
   private substitute(column: MappedColumn, text: null | undefined, isKeyOnly: boolean): Row[number] {
     if (text === undefined && column.placeholder !== null) return undefined;
     if (column.schema.optional) return null;

@@ -1,5 +1,9 @@
-// DDL can change or rename all rows of a table without an event. PostgreSQL does not send DDL, so the task compares each
-// version of a table with the previous one, which it keeps in its state.
+/**
+ * DDL can change or rename all rows of a table without an event. PostgreSQL does not send DDL, so the task compares each
+ * version of a table (`now`) with the previous one (`known`), which it keeps in its state. If older rows may differ from their
+ * events, the table becomes *suspect*, and is compared with its topic. A column's `number` is its attnum, which survives a
+ * rename, and `fileNumber` changes when the table is rewritten.
+ */
 import { qualifiedName, type Suspicion, type TableId } from "@moldau/connectors-change-capture";
 import type { AlteredColumn } from "../catalog/storage";
 import type { Lsn } from "../lsn";
@@ -42,7 +46,8 @@ export function noteVersion(
   const columns = captured.columns.map(({ name, index }): KnownColumn => {
     const { typeOid, typeModifier } = table.columns[index]!;
     const number = table.current.columns.find((each) => each.name === name)?.number;
-    return [name, typeOid, typeModifier, number ?? known?.columns.find(([each]) => each === name)?.[3] ?? null];
+    const [, , , knownNumber] = known?.columns.find(([each]) => each === name) ?? [];
+    return [name, typeOid, typeModifier, number ?? knownNumber ?? null];
   });
   const earlier = known ? [...known.dropped, ...known.columns.map(([each]) => each)] : [];
   const now: KnownTable = {
@@ -59,12 +64,8 @@ export function noteVersion(
     known && !altered.some(({ isDropped }) => isDropped) && hasOnlyNewColumns(captured, { known, now });
   const kind = isExtended ? "new-columns" : "unknown";
   if (cause && !isReadAgain) capture.states.suspect(table, { cause, reach: "changed" }, { kind });
-  for (const [column, ...type] of known && !isReadAgain ? columns : []) {
-    const [, ...former] = known!.columns.find(([each]) => each === column) ?? [column, ...type];
-    const [from, to] = [former.slice(0, 2).join(":"), type.slice(0, 2).join(":")];
-    for (const each of retyping(`The column ${column} of ${name}`, { from, to, capture: config.capture }))
-      capture.states.suspect(table, each);
-  }
+  if (known && !isReadAgain)
+    for (const each of changesOfType({ known, now }, config)) capture.states.suspect(table, each);
   if (known && JSON.stringify([known.columns, known.key]) !== JSON.stringify([columns, now.key]))
     capture.states.noteRedefined(table);
   for (const column of known && !isReadAgain ? captured.columns : [])
@@ -98,6 +99,19 @@ function isRepeated(known: KnownTable | undefined, commitLsn: Lsn | undefined): 
 function knownTable({ state }: TableScope["context"], oid: number): KnownTable | undefined {
   const stored = state?.get(`table:${oid}`);
   return stored === undefined ? undefined : (JSON.parse(stored) as KnownTable);
+}
+
+/** Returns the suspicions for the columns that both versions have with different types. */
+function changesOfType(
+  { known, now }: Record<"known" | "now", KnownTable>,
+  { capture }: { capture: boolean },
+): Suspicion[] {
+  const typeOf = ([, typeOid, typeModifier]: KnownColumn): string => [typeOid, typeModifier].join(":");
+  return now.columns.flatMap((column) => {
+    const [name] = column;
+    const before = known.columns.find(([each]) => each === name) ?? column;
+    return retyping(`The column ${name} of ${now.name}`, { from: typeOf(before), to: typeOf(column), capture });
+  });
 }
 
 function changeOfIdentity({ known, now }: Record<"known" | "now", KnownTable>): Suspicion | undefined {

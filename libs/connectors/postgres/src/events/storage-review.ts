@@ -1,5 +1,10 @@
-// Some statements change the rows of a table without a message in the stream: ALTER COLUMN … USING, the attachment or
-// removal of a partition, and DROP TABLE. The task compares the catalog with the previous review, which it keeps in its state.
+/**
+ * Some statements change the rows of a table without a message in the stream: ALTER COLUMN … USING, the attachment or removal
+ * of a partition, and DROP TABLE. Each periodic *review* therefore compares the catalog (`now`) with what the previous review
+ * has stored in the task's state (`known`). A difference that may have changed rows is a *suspicion*, after which the table is
+ * compared with its topic. Its `reach` says whether rows may have been added, changed or removed. A table's *parts* are the
+ * table itself, or its partitions.
+ */
 import { isDeepStrictEqual } from "node:util";
 import type { SourceState } from "@moldau/connect";
 import { qualifiedName, type Suspicion, type TableId } from "@moldau/connectors-change-capture";
@@ -31,7 +36,7 @@ const WIDENINGS = new Set(["21>23", "21>20", "23>20", "1043>25", "25>1043", "104
 
 const TABLES = "storage:tables";
 /** The highest OID at the previous review. */
-const NEWEST = "storage:newest";
+const NEWEST_OID = "storage:newest";
 /** The tables after that OID whose changes the filters have left out. */
 const SKIPPED = "storage:skipped";
 /** The tables and partitions that have had changes although the previous review lacked them. They may be gone at the next one. */
@@ -46,18 +51,22 @@ interface Unreviewed {
   readonly tableOid?: number;
 }
 
+/**
+ * Raises the suspicions for each streamed table, forgets the tables that are gone, and stores the present catalog for the next
+ * review.
+ */
 export async function reviewStorage(scope: TableScope, connection: Connection, review: Review): Promise<void> {
   const { config } = scope;
   const [{ state }, { states }] = [scope.context, scope.capture];
   if (state === undefined) return;
-  const newest = read<number>(state, NEWEST);
+  const newestOid = read<number>(state, NEWEST_OID);
   const unreviewed = read<Unreviewed[]>(state, UNREVIEWED) ?? [];
   const streamed = new Map(review.streamed.map((table) => [table.oid, table]));
   const tables = (await describeStorage(connection, [...streamed.keys()], config["publication.name"])).map((now) => ({
     now,
     known: read<KnownStorage>(state, `storage:${now.oid}`),
   }));
-  const checked = tables.filter(({ now }) => newest !== undefined && !review.settled.has(streamed.get(now.oid)!));
+  const checked = tables.filter(({ now }) => newestOid !== undefined && !review.settled.has(streamed.get(now.oid)!));
   const newParts = checked.flatMap(({ now, known }) => Object.keys(now.parts).filter((oid) => !known?.parts[oid]));
   const arrivals = newParts.length > 0 ? await describeArrivals(connection, newParts.map(Number)) : [];
   const skipped = read<number[]>(state, SKIPPED) ?? [];
@@ -72,7 +81,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
       changedParts: Object.fromEntries(
         unreviewed.flatMap(({ oid, name, tableOid }) => (tableOid === now.oid ? [[oid, name]] : [])),
       ),
-      wasSkipped: now.oid <= newest! || skipped.includes(now.oid),
+      wasSkipped: now.oid <= newestOid! || skipped.includes(now.oid),
       publishesAllTables: review.publishesAllTables,
     };
     for (const suspicion of suspicionsOf(comparison)) states.suspect(table, suspicion);
@@ -82,7 +91,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
   for (const { now, known } of tables) {
     const table = streamed.get(now.oid)!;
     const isSame = isDeepStrictEqual([known?.columns, known?.labels], [now.columns, now.labels]);
-    if ((!isSame || hasOtherKey({ now, known })) && newest !== undefined) states.noteRedefined(table);
+    if ((!isSame || hasOtherKey({ now, known })) && newestOid !== undefined) states.noteRedefined(table);
     await reviewWritten(scope, connection, { table, now, isSettled: review.settled.has(table) });
   }
   const existing = new Set(review.all.map(({ oid }) => oid));
@@ -96,7 +105,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     states.noteDropped(name);
     forgetWritten(scope, oid);
   }
-  for (const { now, known } of newest === undefined ? [] : tables) {
+  for (const { now, known } of newestOid === undefined ? [] : tables) {
     const name = qualifiedName(streamed.get(now.oid)!);
     if (!known && Number(state.get(`name:${name}`) ?? now.oid) !== now.oid) states.suspect(name, replacement(name));
   }
@@ -105,7 +114,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
     state.set(`storage:${oid}`, JSON.stringify(config.capture ? { ...known, expressions, key } : known));
   }
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
-  state.set(NEWEST, String(review.all.at(-1)?.oid ?? 0));
+  state.set(NEWEST_OID, String(review.all.at(-1)?.oid ?? 0));
   if (skipped.length > 0) state.set(SKIPPED, null);
   if (unreviewed.length > 0) state.set(UNREVIEWED, null);
 }
@@ -132,7 +141,7 @@ export function noteSkipped({ context, capture }: TableScope, table: Identified)
     // The review is ahead of the stream.
     const cause = `${known.name} had changes under the name ${qualifiedName(table)}, which the filters leave out`;
     capture.states.suspect(known.name, { cause, reach: "added" });
-  } else if (table.oid > (read<number>(state, NEWEST) ?? Infinity)) {
+  } else if (table.oid > (read<number>(state, NEWEST_OID) ?? Infinity)) {
     state.set(SKIPPED, JSON.stringify([...new Set(read<number[]>(state, SKIPPED)).add(table.oid)]));
   }
 }
@@ -227,9 +236,10 @@ function hasOtherKey({ now, known }: Pick<Comparison, "now" | "known">): boolean
 /** A detached partition has no events, unless it is published by itself. */
 function reattachedPart({ now, known, publishesAllTables }: Comparison): string | undefined {
   if (now.oid in now.parts && (publishesAllTables || now.isNamed)) return undefined;
-  return Object.entries(now.parts).find(
-    ([oid, [, , , current]]) => (known?.parts[oid]?.[3] ?? current) !== current,
-  )?.[0];
+  return Object.entries(now.parts).find(([oid, [, , , attachment]]) => {
+    const [, , , knownAttachment] = known?.parts[oid] ?? [];
+    return (knownAttachment ?? attachment) !== attachment;
+  })?.[0];
 }
 
 /** VACUUM FULL, CLUSTER and TRUNCATE replace the file too, but alter no column. */
@@ -247,7 +257,11 @@ function causeOfRewrite(comparison: Comparison): string | undefined {
 /** Returns the OID of a part whose file has changed. The first file of a table has the table's OID as its number. */
 function rewrittenPart({ now, known, filled }: Comparison): string | undefined {
   if (known === undefined && filled.length === 0) return undefined;
-  return Object.keys(now.parts).find((oid) => now.parts[oid]![1] !== (known?.parts[oid]?.[1] ?? Number(oid)));
+  return Object.keys(now.parts).find((oid) => {
+    const [, file] = now.parts[oid]!;
+    const [, knownFile] = known?.parts[oid] ?? [];
+    return file !== (knownFile ?? Number(oid));
+  });
 }
 
 /** The stream shows a rename only with the table's next change, and the other edits never. */

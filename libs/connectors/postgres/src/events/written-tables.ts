@@ -1,5 +1,8 @@
-// Copies follow a migration only with the table's next row, which an idle table never sends. The task therefore keeps the name
-// and the columns of each table's latest row in its state, and each review compares them with the catalog.
+/**
+ * A sink learns of a new or renamed column only from a record that has it, and an idle table sends none. The task therefore
+ * keeps the name and the columns of each table's latest written row in its state. Each periodic review compares them with the
+ * catalog, and marks the table as suspect if its older rows may differ from their records.
+ */
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import type { StoredTable } from "../catalog/storage";
 import type { Connection } from "../connection/connection";

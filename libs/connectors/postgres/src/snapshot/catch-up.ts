@@ -16,22 +16,23 @@ export interface CatchUp {
 
 type Scan = CatchUp["scans"][number];
 
+/** Returns the filter for the messages of the stream between the two transactions. */
 export function catchUpFilter({ scans, connection, keepsDeletions }: CatchUp) {
-  const unread = new Map(scans.filter(({ keepsChanges }) => !keepsChanges).map((scan) => [scan.oid, scan]));
-  const partial = scans.find(({ lastKey }) => lastKey !== undefined);
+  const unfinishedScans = new Map(scans.filter(({ keepsChanges }) => !keepsChanges).map((scan) => [scan.oid, scan]));
+  const partlyRead = scans.find(({ lastKey }) => lastKey !== undefined);
 
   return async (messages: readonly WalMessage[]): Promise<WalMessage[]> => {
-    const read = partial ? await findRead(connection, partial, messages) : new Set<Tuple>();
+    const readTuples = partlyRead ? await findRead(connection, partlyRead, messages) : new Set<Tuple>();
     return messages.flatMap((message): WalMessage | [] => {
       if (message.kind === "TRUNCATE") {
         const relations = message.relations.filter(
-          ({ oid }) => keepsDeletions || !unread.has(oid) || oid === partial?.oid,
+          ({ oid }) => keepsDeletions || !unfinishedScans.has(oid) || oid === partlyRead?.oid,
         );
         return { ...message, relations };
       }
       if (!("relation" in message)) return message;
-      const scan = unread.get(message.relation.oid);
-      return scan ? (restrict(message, scan, read, keepsDeletions) ?? []) : message;
+      const scan = unfinishedScans.get(message.relation.oid);
+      return scan ? (restrict(message, scan, readTuples, keepsDeletions) ?? []) : message;
     });
   };
 }
@@ -40,17 +41,17 @@ export function catchUpFilter({ scans, connection, keepsDeletions }: CatchUp) {
 function restrict(
   change: RowChange,
   scan: Scan,
-  read: ReadonlySet<Tuple>,
+  readTuples: ReadonlySet<Tuple>,
   keepsDeletions: boolean,
 ): RowChange | undefined {
   const { before, after, relation } = change;
-  const keepsAfter = after !== undefined && read.has(after);
+  const keepsAfter = after !== undefined && readTuples.has(after);
   if (before === undefined) return keepsAfter ? change : undefined;
 
   const [oldKey, newKey] = [keyOf(scan, relation, before), after && keyOf(scan, relation, after)];
   const vacatesKey =
     newKey === undefined || oldKey.length === 0 || oldKey.some((text, index) => text !== newKey[index]);
-  const keepsBefore = read.has(before) || (keepsDeletions && vacatesKey);
+  const keepsBefore = readTuples.has(before) || (keepsDeletions && vacatesKey);
   if (keepsAfter) return keepsBefore ? change : { ...change, kind: "INSERT", before: undefined };
   return keepsBefore ? { ...change, kind: "DELETE", after: undefined } : undefined;
 }

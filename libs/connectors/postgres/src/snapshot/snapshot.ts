@@ -1,3 +1,8 @@
+/**
+ * The initial snapshot. It reads the tables with COPY, in the order of their OIDs and keys, in a transaction that sees the
+ * database at the position where the stream begins. Checkpoints, which carry only an offset, let a later task continue after
+ * the last key.
+ */
 import type { Checkpoint, Position, SourceItem } from "@moldau/connect";
 import {
   type ChunkKey,
@@ -59,6 +64,10 @@ export class Snapshot {
   private readonly scansWithRows: TableScan[] = [];
   /** The tables whose rows are still to be read, each with the key of the last row that was. */
   private readonly unread = new Map<number, { readonly table: ListedTable; after?: ChunkKey }>();
+  /**
+   * Only a capture, a connector that repairs its own topics, has a watch. It ends this transaction when a migration waits for
+   * its locks.
+   */
   private watch: BlockingWatch | undefined;
   private provenance: Provenance = { time: eventTime(Date.now() * 1000), txId: null };
 

@@ -1,4 +1,8 @@
-// The chunks of incremental snapshots and of `moldau connect verify`.
+/**
+ * Reads a table in chunks, in the order of its key, for incremental snapshots (`isInStream`) and for `moldau connect verify`.
+ * It uses the *side* connection, an ordinary one beside the replication stream. A streamed transaction may not be visible
+ * there yet, so each read first waits for that.
+ */
 import { setTimeout as delay } from "node:timers/promises";
 import { ConfigError, type Context, type SourceRecord, type TableReader } from "@moldau/connect";
 import {
@@ -87,6 +91,8 @@ export class TableChunks implements ChunkSource<Lsn> {
       return await this.readLocked(connection, request);
     } catch (cause) {
       if (codeOf(cause) === LOCK_NOT_AVAILABLE) return undefined;
+      // These SQLSTATEs blame the table or the filter: unsupported features, invalid data, a missing schema, syntax,
+      // permissions, and errors that a function raises.
       if (!/^(0A|2[125]|3F|42|P0)/.test(codeOf(cause) ?? "")) throw cause;
       throw new ConfigError(`${qualifiedName(request.table)} cannot be read: ${(cause as Error).message}.`, { cause });
     } finally {

@@ -84,6 +84,10 @@ export async function describeScan(
   };
 }
 
+/**
+ * Plans the statement for the initial snapshot of a table. It continues after `lastKey`, unless the user's own statement
+ * overrides it, or the key has changed.
+ */
 export async function planScan(
   scope: TableScope,
   connection: Connection,

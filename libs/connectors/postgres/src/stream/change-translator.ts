@@ -1,4 +1,10 @@
-// Turns the messages of the replication stream into records and offsets.
+/**
+ * Turns the messages of the replication stream into records and offsets.
+ *
+ * Resuming: an offset can point into a transaction, but the server only sends whole transactions. After a restart, it repeats
+ * the *interrupted* transaction from its BEGIN. The part that an earlier task has already written is translated again, so that
+ * the transaction metadata counts it, and its records are discarded. The COMMIT of that transaction ends this state.
+ */
 import { DataError, type Position, type SourceItem, type SourceRecord } from "@moldau/connect";
 import { eventTime, qualifiedName } from "@moldau/connectors-change-capture";
 import { unavailableHeaders } from "@moldau/connectors-kit";
@@ -32,8 +38,8 @@ export class ChangeTranslator {
   /** The commit time of the latest transaction. */
   commitTimeMs = 0;
   private previousCommitLsn: Lsn | undefined;
-  /** The last change that an earlier task read, until the server has repeated its transaction. */
-  private resumed: ChangePosition | undefined;
+  /** The last change that an earlier task wrote of the interrupted transaction. Undefined if there is none, or after its COMMIT. */
+  private interruptedAt: ChangePosition | undefined;
   private readonly messageEvent: ReturnType<typeof messageEvents>;
 
   /** `tableOf` returns null for a table that is not captured. */
@@ -43,7 +49,7 @@ export class ChangeTranslator {
     private readonly tableOf: (relation: Relation) => CapturedTable | null,
   ) {
     this.lsn = from.lsn;
-    this.resumed = from.change;
+    this.interruptedAt = from.change;
     this.previousCommitLsn = from.previousCommitLsn;
     this.messageEvent = messageEvents(scope);
   }
@@ -52,9 +58,9 @@ export class ChangeTranslator {
   get idleOffset(): Position | undefined {
     if (this.transaction) return undefined;
     // Keepalives can precede the repeated transaction, and the position within it must survive them.
-    const { resumed, lsn, from } = this;
-    return resumed
-      ? changeOffset(lsn, resumed, resumed.ordinal === 0 ? "MESSAGE" : "UPDATE", from.snapshot)
+    const { interruptedAt, lsn, from } = this;
+    return interruptedAt
+      ? changeOffset(lsn, interruptedAt, interruptedAt.ordinal === 0 ? "MESSAGE" : "UPDATE", from.snapshot)
       : commitOffset(lsn, from.snapshot);
   }
 
@@ -65,7 +71,7 @@ export class ChangeTranslator {
         const { txId, lsn, timeMicros } = message;
         this.transaction = { time: eventTime(timeMicros), txId, previousCommitLsn: this.previousCommitLsn };
         this.commitTimeMs = this.transaction.time.ts_ms;
-        return capture.begin(txId === this.resumed?.txId ? [] : out, `${txId}:${lsn}`, this.commitTimeMs);
+        return capture.begin(this.isInterrupted(txId) ? discarded() : out, `${txId}:${lsn}`, this.commitTimeMs);
       }
       case "ORIGIN":
         this.transaction = { ...this.transaction!, origin: message };
@@ -73,7 +79,7 @@ export class ChangeTranslator {
       case "COMMIT":
         this.identifyTransaction(message.lsn);
         capture.end(out, this.commitTimeMs);
-        if (this.transaction!.txId === this.resumed?.txId) this.resumed = undefined;
+        if (this.isInterrupted(this.transaction!.txId)) this.interruptedAt = undefined;
         this.transaction = undefined;
         this.previousCommitLsn = message.lsn;
         return this.endTransaction(out, message.lsn);
@@ -89,6 +95,18 @@ export class ChangeTranslator {
     }
   }
 
+  private isInterrupted(txId: number): boolean {
+    return txId === this.interruptedAt?.txId;
+  }
+
+  /** Whether the change is in the part of the interrupted transaction that an earlier task has written. */
+  private wasWrittenBefore(txId: number, { lsn, ordinal }: Change): boolean {
+    if (!this.isInterrupted(txId)) return false;
+    const last = this.interruptedAt!;
+    // Several changes can have one LSN, and the ordinal orders them.
+    return lsn === last.lsn ? ordinal <= last.ordinal : lsn < last.lsn;
+  }
+
   private translateChange(out: SourceItem[], change: Change): void {
     const { transaction } = this;
     if (transaction === undefined) return this.translateLoneMessage(out, change as LogicalMessage);
@@ -96,11 +114,8 @@ export class ChangeTranslator {
     const { txId } = transaction;
     const { lsn, ordinal, kind } = change;
     const offset = changeOffset(this.lsn, { txId, lsn, ordinal }, kind, this.from.snapshot);
-    // Changes before the stored offset are translated and discarded, so that transaction metadata counts them.
-    const { resumed } = this;
-    const isRepeated =
-      txId === resumed?.txId && (lsn < resumed.lsn || (lsn === resumed.lsn && ordinal <= resumed.ordinal));
-    const target = isRepeated ? [] : out;
+    const isRepeated = this.wasWrittenBefore(txId, change);
+    const target = isRepeated ? discarded() : out;
 
     if (change.kind === "MESSAGE") this.appendMessage(target, change, transaction, offset);
     else if (change.kind === "TRUNCATE") this.appendTruncation(target, change, offset);
@@ -118,6 +133,8 @@ export class ChangeTranslator {
     const source = sourceOf(this.scope.config, this.transaction!, change.relation, change.lsn);
     const after = change.after && table.row(change.after);
     const before = change.before && table.row(withRecordKey(table, change), change.isKeyOnly);
+    // With a deferrable key, another row (the successor) may now hold the key that this change gave up. That row is written
+    // last, so only its event carries the offset.
     const successor = change.successor && table.row(change.successor);
     const ownOffset = successor ? undefined : offset;
     const start = out.length;
@@ -127,7 +144,8 @@ export class ChangeTranslator {
       else table.events.delete(out, before!, source, ownOffset);
     } else if (change.kind === "INSERT") table.events.create(out, after, source, ownOffset);
     else table.events.update(out, before ?? null, after, source, ownOffset);
-    if (out.length === start) return;
+    const hasEvent = out.length > start;
+    if (!hasEvent) return;
     if (change.after?.includes(undefined)) this.markUnavailable(out, table, change, causeOfGap(table, change.after));
     if (successor === undefined) return;
     table.events.create(out, successor, source, offset);
@@ -135,8 +153,8 @@ export class ChangeTranslator {
   }
 
   /**
-   * Handles a delete that lacks a key column. A capture finds the deleted row by a comparison. Such deletes occur until a table
-   * with a new primary key has its identity.
+   * After a primary key changes, deletes lack the new key columns until REPLICA IDENTITY includes them. A capture marks the
+   * table for a comparison with its topic, which finds the deleted row.
    * @throws DataError in other connectors
    */
   private noteUnknownDelete({ table }: CapturedTable, column: string): void {
@@ -148,7 +166,7 @@ export class ChangeTranslator {
     );
   }
 
-  /** Adds headers to the last record. */
+  /** Adds headers to the last record, which name the fields whose values it lacks. */
   private markUnavailable(
     out: SourceItem[],
     table: CapturedTable,
@@ -189,10 +207,16 @@ export class ChangeTranslator {
     out.push({ sourcePartition, sourceOffset: commitOffset(lsn, this.from.snapshot), endsTransaction: true });
   }
 
+  /** Updates the id in the transaction metadata. As in Debezium, the id contains the LSN of the current message. */
   private identifyTransaction(lsn: Lsn): void {
     const metadata = this.scope.capture.transaction;
     if (metadata) metadata.id = `${this.transaction!.txId}:${lsn}`;
   }
+}
+
+/** Returns an output whose records are never sent. */
+function discarded(): SourceItem[] {
+  return [];
 }
 
 function causeOfGap({ table: { columns, current } }: CapturedTable, after: Tuple): string {

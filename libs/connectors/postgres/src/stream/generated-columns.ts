@@ -25,27 +25,30 @@ export class GeneratedColumns {
   /** The server's relation with the generated columns inserted, so that the events have the schema of a snapshot. */
   readonly relation: Relation;
   /** For each column, its position in the server's tuples, or -1 if the server does not send it. */
-  private readonly origins: readonly number[];
+  private readonly sentIndexes: readonly number[];
   private readonly formulas: readonly Formula[];
 
   constructor(sent: Relation, current: TableDefinition, generations: readonly Generation[]) {
     const counterparts = currentColumns(sent, current);
-    const places = sent.columns.map((column, origin) => ({ column, origin, now: counterparts[origin] }));
-    for (const now of current.unsent.filter(({ name }) => !sent.columns.some((each) => each.name === name))) {
-      const { name, typeOid, typeModifier, number } = now;
-      const next = places.findIndex((each) => (each.now?.number ?? 0) > number);
+    const places = sent.columns.map((column, sentIndex) => ({ column, sentIndex, inCatalog: counterparts[sentIndex] }));
+    for (const inCatalog of current.unsent.filter(({ name }) => !sent.columns.some((each) => each.name === name))) {
+      const { name, typeOid, typeModifier, number } = inCatalog;
+      const next = places.findIndex((each) => (each.inCatalog?.number ?? 0) > number);
       const column = { name, typeOid, typeModifier, isIdentity: false };
-      places.splice(next < 0 ? places.length : next, 0, { column, origin: -1, now });
+      places.splice(next < 0 ? places.length : next, 0, { column, sentIndex: -1, inCatalog });
     }
     this.relation = { ...sent, columns: places.map(({ column }) => column) };
-    this.origins = places.map(({ origin }) => origin);
+    this.sentIndexes = places.map(({ sentIndex }) => sentIndex);
     const indexOf = (number: number): number =>
-      places.findIndex(({ column, now }) => now?.number === number && now.typeOid === column.typeOid && now.cast);
+      places.findIndex(
+        ({ column, inCatalog }) =>
+          inCatalog?.number === number && inCatalog.typeOid === column.typeOid && inCatalog.cast,
+      );
     this.formulas = generations.flatMap(({ number, expression, inputs: numbers }) => {
       const [index, inputs] = [indexOf(number), numbers.map(indexOf)];
-      if (this.origins[index] !== -1 || inputs.includes(-1)) return [];
-      const columns = inputs.map((each) => places[each]!.now!);
-      return { index, inputs, select: selectOf(`(${expression})${places[index]!.now!.cast}`, columns) };
+      if (this.sentIndexes[index] !== -1 || inputs.includes(-1)) return [];
+      const columns = inputs.map((each) => places[each]!.inCatalog!);
+      return { index, inputs, select: selectOf(`(${expression})${places[index]!.inCatalog!.cast}`, columns) };
     });
   }
 
@@ -53,7 +56,7 @@ export class GeneratedColumns {
   widen(change: RowChange): RowChange {
     const { before, after, isKeyOnly } = change;
     const widened = (tuple: Tuple, missing: null | undefined): Tuple =>
-      this.origins.map((origin) => (origin < 0 ? missing : tuple[origin]));
+      this.sentIndexes.map((sentIndex) => (sentIndex < 0 ? missing : tuple[sentIndex]));
     return {
       ...change,
       relation: this.relation,
@@ -93,6 +96,11 @@ function applies({ index, inputs }: Formula, tuple: Tuple): boolean {
   return tuple[index] === undefined && inputs.every((each) => tuple[each] !== undefined);
 }
 
+/**
+ * Returns the statement that evaluates the expression for many rows. For `a + 1`, it is:
+ * `SELECT place, (SELECT a + 1 FROM (SELECT text0::integer AS "a") inputs) FROM unnest($1::int[], $2::text[]) AS texts (place,
+ * text0)`
+ */
 function selectOf(expression: string, inputs: readonly CatalogColumn[]): string {
   const arrays = ["$1::int[]", ...inputs.map((_, at) => `$${at + 2}::text[]`)];
   const names = ["place", ...inputs.map((_, at) => `text${at}`)];

@@ -125,6 +125,7 @@ export class PgoutputDecoder {
     }
   }
 
+  /** An old row has the tag K (only the key) or O (all columns), and a new row has the tag N. */
   private rowChange(kind: RowChange["kind"], lsn: Lsn): RowChange {
     const relation = this.relation();
     const tag = this.character();
@@ -143,7 +144,10 @@ export class PgoutputDecoder {
     return described.at(-2) === relation ? described.at(-1) : undefined;
   }
 
-  /** An unchanged TOAST value is taken from `before`, if that contains it. */
+  /**
+   * Reads a row, whose columns are tagged as text (t), null (n) or an unchanged TOAST value (u). The latter is taken from
+   * `before`, if that contains it.
+   */
   private tuple(before?: Tuple): Tuple {
     const tuple = new Array<Tuple[number]>(this.uint16());
     for (let column = 0; column < tuple.length; column++) {

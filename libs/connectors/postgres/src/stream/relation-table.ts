@@ -6,6 +6,7 @@ import type { TaskScope } from "../events/task-scope";
 import type { Relation } from "./pgoutput";
 
 /**
+ * Builds the table for a relation message of the stream, combined with the present catalog (`current`).
  * The stream has the names and types of the columns at the time of a change. Only the catalog has defaults and
  * NOT NULL, but it describes the present, so it applies only to the columns that still have the same name and type.
  */
@@ -17,9 +18,9 @@ export function tableOfRelation(
 ): CapturedTable {
   const identity = relation.columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name);
   const columns = relation.columns.map(({ name, typeOid, typeModifier, isIdentity }) => {
-    const same = current.columns.find((column) => column.name === name && column.typeOid === typeOid);
-    const isRequired = same?.isRequired ?? (isIdentity && relation.replicaIdentity !== "full");
-    return { name, typeOid, typeModifier, isRequired, defaultExpression: same?.defaultExpression ?? null };
+    const inCatalog = current.columns.find((column) => column.name === name && column.typeOid === typeOid);
+    const isRequired = inCatalog?.isRequired ?? (isIdentity && relation.replicaIdentity !== "full");
+    return { name, typeOid, typeModifier, isRequired, defaultExpression: inCatalog?.defaultExpression ?? null };
   });
   const { oid, namespace, name, ancestors } = relation;
   const counterparts = currentColumns(relation, current);
@@ -42,18 +43,19 @@ export function tableOfRelation(
 export function currentColumns(relation: Relation, current: TableDefinition): (CatalogColumn | undefined)[] {
   const names = new Set(relation.columns.map(({ name }) => name));
   const absent = [...current.unpublished, ...current.unsent.filter(({ name }) => !names.has(name))];
-  let next = 1;
+  let nextNumber = 1;
   return relation.columns.map(({ name }) => {
-    while (absent.some(({ number }) => number === next)) next++;
+    while (absent.some(({ number }) => number === nextNumber)) nextNumber++;
     // A renamed column still follows its predecessor.
     const column =
       current.columns.find((each) => each.name === name) ??
-      current.columns.find((each) => each.number === next && !names.has(each.name));
-    next = column ? column.number + 1 : NaN;
+      current.columns.find((each) => each.number === nextNumber && !names.has(each.name));
+    nextNumber = column ? column.number + 1 : NaN;
     return column;
   });
 }
 
+/** Returns the key that the table had at the time of the relation, as far as its replica identity and the present key reveal it. */
 function keyOf(relation: Relation, identity: readonly string[], currentKey: readonly string[]): readonly string[] {
   if (relation.replicaIdentity === "default" && identity.length > 0) {
     // The identity is the primary key of that time, but it is in the order of the table's columns.

@@ -109,6 +109,10 @@ export class ReplicationStream {
     return { kind: "KEEPALIVE", lsn };
   }
 
+  /**
+   * Sends a standby status update: "r", the written, flushed and applied positions, the time, and a byte that requests a
+   * response.
+   */
   private sendStatus(flushLsn: Lsn, { requestsResponse = false } = {}): void {
     const status = Buffer.alloc(34);
     status.write("r");

@@ -1,5 +1,9 @@
-// Reads from the table what a change lacks. A row may have changed again by then, but then another event follows, so the last
-// event of each key is always right.
+/**
+ * Reads from the table what a change lacks. One case is a large (TOAST) value that an update did not change, which the server
+ * does not send. The other is a deferrable key that the change gave up, and that another row, the *successor*, may now have. A
+ * row may have changed again by the time it is read, but then another event follows, so the last event of each key is always
+ * right.
+ */
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { describeTable, publishedRows } from "../catalog/tables";
 import type { Connection } from "../connection/connection";
@@ -84,14 +88,15 @@ export async function reselect(
     if (/^(42501|22)/.test(codeOf(error) ?? "")) return giveUp((error as Error).message);
     throw error;
   }
+  // The results are in the order of `selects`.
   let at = 0;
-  const next = () => results[at++]![0]?.map((text, index) => (isReadable[index] ? text : undefined));
+  const nextRow = () => results[at++]![0]?.map((text, index) => (isReadable[index] ? text : undefined));
   return changes.map((change) => {
     const successor = vacatesDeferrableKey(table, change)
-      ? next()?.map((text, index) => (keyIndexes.includes(index) ? change.before![index] : text))
+      ? nextRow()?.map((text, index) => (keyIndexes.includes(index) ? change.before![index] : text))
       : undefined;
     if (!lacksValues(scope, table, change)) return { ...change, successor };
-    const found = next();
+    const found = nextRow();
     if (found === undefined) return { ...change, successor, isSuperseded: true };
     const after = change.after!.map((text, index) => (text === undefined ? found[index] : text));
     return { ...change, successor, after };

@@ -60,11 +60,11 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
   const identities =
     config.capture && new IdentityWatch(scope, { open: () => side.open(), wake: () => stream.requestKeepalive() });
   try {
-    for (let waiting = await filter(first); ;) {
-      if (waiting.length === 0) waiting = await filter(await stream.next());
+    for (let received = await filter(first); ;) {
+      if (received.length === 0) received = await filter(await stream.next());
       const out: SourceItem[] = [];
       let isComplete = false;
-      for (const message of await tables.prepare(waiting)) {
+      for (const message of await tables.prepare(received)) {
         isComplete = translator.transaction === undefined && isBeyond(message, untilLsn);
         if (isComplete) break;
         translator.translate(out, message);
@@ -88,6 +88,7 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
       await snapshots.observe(out);
       if (out.length > 0) yield out;
       if (isComplete) return;
+      // The review of the publication and the incremental snapshots run only between transactions, where there is an offset.
       if (!sourceOffset || isCatchUp) continue;
       const isUrgent = identities && (await identities.hasChanged(translator.lsn));
       if (isUrgent || Date.now() - reviewedMs >= REVIEW_INTERVALS * config["status.update.interval.ms"]) {

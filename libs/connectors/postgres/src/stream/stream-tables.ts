@@ -1,4 +1,8 @@
-// The queries that messages need before they can be translated: the definitions of their tables, and missing values.
+/**
+ * Prepares messages of the replication stream for their translation, which is synchronous. It runs the queries that they need
+ * on the *side* connection, an ordinary one beside the stream: it describes each new relation (a version of a table), computes
+ * the generated columns that the server does not send, and looks up missing large values.
+ */
 import { addTo } from "@moldau/base";
 import { describeGenerations } from "../catalog/generations";
 import { columnsAlteredSince } from "../catalog/storage";
@@ -132,8 +136,8 @@ export class StreamTables {
   private async describe(relation: Relation): Promise<CapturedTable | null> {
     const { scope, side } = this;
     let table: CapturedTable | null = null;
-    const placed = scope.capture.captures(relation) && (await this.withAncestors(relation));
-    if (placed && scope.capture.captures(placed)) {
+    const withParents = scope.capture.captures(relation) && (await this.withAncestors(relation));
+    if (withParents && scope.capture.captures(withParents)) {
       const connection = await side.open();
       if (await isCopyOfView(connection, relation.oid)) {
         this.tables.set(relation, null);
@@ -147,7 +151,7 @@ export class StreamTables {
         connection,
         columns.map(({ typeOid }) => typeOid),
       );
-      table = tableOfRelation(scope, { ...placed, columns }, current, types);
+      table = tableOfRelation(scope, { ...withParents, columns }, current, types);
       if (generated) {
         this.generated.set(relation, generated);
         this.tables.set(generated.relation, table);

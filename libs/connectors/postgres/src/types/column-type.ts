@@ -64,7 +64,10 @@ const fixedTypes = new Map<string, Representation<string>>([
   }),
 ]);
 
-/** Undefined for a type that has no mapping. */
+/**
+ * Returns the mapping of a type, or undefined if it has none. `modifier` is the column's atttypmod, or -1 if it has none. A
+ * domain (`baseOid`) is mapped as its base type.
+ */
 export function columnType(context: TypeContext, oid: number, modifier: number): ColumnType | undefined {
   const type = context.types.get(oid);
   // The type was dropped after the change was made. Its text is all that is known.
@@ -137,6 +140,7 @@ function baseType(
   }
 }
 
+const DIGIT_NINE = "9".charCodeAt(0);
 const SPECIAL_NUMBERS: Readonly<Record<string, string>> = {
   NaN: "NAN",
   Infinity: "POSITIVE_INFINITY",
@@ -150,7 +154,8 @@ function numeric(mode: PostgresConfig["decimal.handling.mode"], modifier: number
   return {
     schema,
     convert(value) {
-      const isFinite = value.charCodeAt(value.length - 1) <= 0x39;
+      // NaN and the infinities end with a letter.
+      const isFinite = value.charCodeAt(value.length - 1) <= DIGIT_NINE;
       if (mode === "string") return isFinite ? padFraction(value, declared?.scale ?? 0) : SPECIAL_NUMBERS[value]!;
       if (!isFinite)
         throw new DataError(`A decimal cannot be ${value}. Set decimal.handling.mode to string or double.`);

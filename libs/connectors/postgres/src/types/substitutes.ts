@@ -26,6 +26,7 @@ const FUNCTION_RESULTS = new Map([
 /** The default of a schema, for an expression from `pg_get_expr` (PostgresDefaultValueConverter). */
 export function defaultValue(type: ColumnType, expression: string | null): Value | undefined {
   if (expression === null || !FUNCTION_RESULTS.has(type.kind) || type.schema.type === "struct") return undefined;
+  // A constant is a quoted literal with a cast, such as 'a'::text, or a bare number or boolean.
   const [, quoted, bare] =
     /^(?:'((?:[^']|'')*)'::[\w ."]+(?:\([\d,]+\))?[\w ]*|(-?[\d.]+|true|false))$/.exec(expression) ?? [];
   const isFunction = /^\(?[\w.]+\(.*\)|^(CURRENT_|LOCALTIME)/s.test(expression);

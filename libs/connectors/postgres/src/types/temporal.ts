@@ -1,4 +1,7 @@
-// Dates, times and intervals, from their text with DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC.
+/**
+ * Converts dates, times and intervals from their text with DateStyle=ISO, IntervalStyle=iso_8601 and TimeZone=UTC, such as
+ * `2024-01-31 12:34:56.789+00`. For speed, the parsers read characters at fixed positions instead of using patterns.
+ */
 import { DataError } from "@moldau/connect";
 import {
   dateType,
@@ -18,6 +21,7 @@ import type { PostgresConfig } from "../config";
 type Mode = PostgresConfig["time.precision.mode"];
 
 const MICROS_PER_DAY = 86_400e6;
+const DIGIT_ZERO = "0".charCodeAt(0);
 
 /** Debezium's values for `infinity` (first) and `-infinity` (second), which come from the JDBC driver. */
 const INFINITIES = {
@@ -27,6 +31,7 @@ const INFINITIES = {
   iso: ["+292278994-08-16T23:00:00Z", "-292275055-05-16T23:00:00Z"],
 } as const;
 
+/** Only `infinity` and `-infinity` end with a y. */
 const isInfinite = (text: string): boolean => text[text.length - 1] === "y";
 
 export function date(mode: Mode): Representation<string> {
@@ -117,11 +122,8 @@ function intervalParts(text: string) {
 function daysOf(text: string): number {
   const yearEnd = text.indexOf("-");
   const year = digitsAt(text, 0, yearEnd);
-  return epochDays(
-    text[text.length - 1] === "C" ? 1 - year : year,
-    digitsAt(text, yearEnd + 1, 2),
-    digitsAt(text, yearEnd + 4, 2),
-  );
+  const isBc = text[text.length - 1] === "C";
+  return epochDays(isBc ? 1 - year : year, digitsAt(text, yearEnd + 1, 2), digitsAt(text, yearEnd + 4, 2));
 }
 
 function instantOf(text: string): Instant {
@@ -138,7 +140,7 @@ function fractionAt(text: string, point: number): number {
   if (text[point] !== ".") return 0;
   let micros = 0;
   for (let at = point + 1, unit = 100_000; at < text.length; at++, unit /= 10) {
-    const digit = text.charCodeAt(at) - 48;
+    const digit = text.charCodeAt(at) - DIGIT_ZERO;
     if (digit < 0 || digit > 9) break;
     micros += digit * unit;
   }
@@ -152,6 +154,6 @@ function zoneSeconds(text: string): number {
 
 function digitsAt(text: string, start: number, count: number): number {
   let value = 0;
-  for (let at = start; at < start + count; at++) value = value * 10 + text.charCodeAt(at) - 48;
+  for (let at = start; at < start + count; at++) value = value * 10 + text.charCodeAt(at) - DIGIT_ZERO;
   return value;
 }

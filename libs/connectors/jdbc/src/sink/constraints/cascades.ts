@@ -1,4 +1,9 @@
-// Repeats the actions of foreign keys, which the database does not take while its checks are off.
+/**
+ * Performs the ON DELETE and ON UPDATE actions of foreign keys in a copy. The sink turns off the database's foreign key
+ * checks, which also turns off these actions, and a MySQL source logs no events for the rows that they change. The actions
+ * apply to the rows in the target, and to the *waiting* rows, which the sink holds in memory because they conflict with a
+ * unique index.
+ */
 import type { ForeignKey } from "@moldau/connectors-kit";
 import type { Change, FieldValue } from "../changes";
 import { literalsOf } from "../statements";
@@ -21,37 +26,43 @@ export interface CascadeOptions {
   /** The foreign keys. They name their tables in the same way as `Change.table`. */
   readonly keys: readonly ForeignKey[];
   readonly waiting: WaitingRows;
+  /** Returns the keys of the referring rows that a cascading delete must leave in place. */
   survivors(reference: Reference, parent: string): readonly Row[];
 }
 
 const ROWS_MAX = 500;
 
-const pick = (row: Row, names: readonly string[]): (FieldValue | undefined)[] =>
+const fieldsNamed = (row: Row, names: readonly string[]): (FieldValue | undefined)[] =>
   names.map((name) => row.find((field) => field.name.toLowerCase() === name.toLowerCase()));
 
 /** The values that rows of the key's table have if they refer to `parent`. Undefined if one is unknown. */
 function referenceTo(parent: Row, { columns, parentColumns }: ForeignKey): Row | undefined {
-  const fields = pick(parent, parentColumns);
+  const fields = fieldsNamed(parent, parentColumns);
   return fields.includes(undefined) ? undefined : fields.map((field, index) => ({ ...field!, name: columns[index]! }));
 }
 
 function withValues(row: Row, values: Row): Row {
-  return row.map((field) => ({ ...(pick(values, [field.name])[0] ?? field), name: field.name }));
+  return row.map((field) => ({ ...(fieldsNamed(values, [field.name])[0] ?? field), name: field.name }));
 }
 
+/** Applies the action of each foreign key that refers to the edited row. */
 export async function cascade({ table: parent, before, after }: RowEdit, options: CascadeOptions): Promise<void> {
   for (const key of options.keys.filter((each) => each.parent === parent)) {
     const action = after ? key.onUpdate : key.onDelete;
-    const [old, moved] = [referenceTo(before, key), after && referenceTo(after, key)];
-    if (!action || !old || old.some(({ value }) => value === null) || (after && !moved)) continue;
+    const oldReference = referenceTo(before, key);
+    const newReference = after && referenceTo(after, key);
+    // No row refers to a null.
+    if (!action || !oldReference || oldReference.some(({ value }) => value === null)) continue;
+    if (after && !newReference) continue;
     const table = await options.target.describedTable(key.table);
-    if (!old.every(({ name }) => table.columnOf(name))) continue;
-    if (moved && pairsOf(moved, table).join() === pairsOf(old, table).join()) continue;
-    const values = action === "SET NULL" ? old.map((field) => ({ ...field, value: null })) : moved;
-    await editChildren(table, { table: key.table, before: old, after: values }, key, options);
+    if (!oldReference.every(({ name }) => table.columnOf(name))) continue;
+    if (newReference && pairsOf(newReference, table).join() === pairsOf(oldReference, table).join()) continue;
+    const values = action === "SET NULL" ? oldReference.map((field) => ({ ...field, value: null })) : newReference;
+    await editChildren(table, { table: key.table, before: oldReference, after: values }, key, options);
   }
 }
 
+/** Returns `column = literal` for each field, for use in SET or WHERE. */
 function pairsOf(row: Row, table: TargetTable): string[] {
   return literalsOf(row, table).map(({ column, literal }) => `${column.quoted} = ${literal}`);
 }
@@ -101,7 +112,7 @@ async function editChildren(
   const reference = {
     table: edit.table,
     columns,
-    of: (row: Row) => matching(pick(row, columns).filter((field) => field !== undefined)),
+    of: (row: Row) => matching(fieldsNamed(row, columns).filter((field) => field !== undefined)),
   };
   const descend = (row: Row) =>
     cascade({ table: edit.table, before: row, after: after && withValues(row, after) }, options);
@@ -120,11 +131,11 @@ async function editChildren(
     : `DELETE FROM ${table.quoted}`;
   const names = [...new Set(keys.flatMap((key) => (key.parent === edit.table ? key.parentColumns : [])))];
   const referenced = names.flatMap((name) => table.columnOf(name) ?? []);
-  const reachesFurther = after ? pick(after, names).some(Boolean) : referenced.length > 0;
-  const survivors = reachesFurther && !after ? options.survivors(reference, matching(before)) : [];
+  const mayCascadeFurther = after ? fieldsNamed(after, names).some(Boolean) : referenced.length > 0;
+  const survivors = mayCascadeFurther && !after ? options.survivors(reference, matching(before)) : [];
   const where = `WHERE ${[...referringTo(edit, table, key), ...survivors.map((key) => `NOT ${matching(key)}`)].join(" AND ")}`;
   // Each row is edited before those that refer to it, so a cycle of references ends.
-  for (let hasMore = reachesFurther; hasMore;) {
+  for (let hasMore = mayCascadeFurther; hasMore;) {
     const list = referenced.map(({ quoted }) => quoted).join(", ");
     const rows = await database.rows(`SELECT ${list} FROM ${table.quoted} ${where} LIMIT ${ROWS_MAX}`);
     if (rows.length === 0) return;
@@ -141,7 +152,7 @@ async function editChildren(
       await descend(row.map((value, at) => ({ name: referenced[at]!.name, schema: undefined, value })));
     hasMore = count >= ROWS_MAX;
   }
-  if (!reachesFurther) await database.execute(`${statement} ${where}`);
+  if (!mayCascadeFurther) await database.execute(`${statement} ${where}`);
 }
 
 function edited(change: Change, values: Row): Change {

@@ -1,4 +1,9 @@
-// Which actions of foreign keys the sink has to take for an event.
+/**
+ * Decides which actions of foreign keys (cascades) the sink must perform for a change event. MySQL logs no events for the rows
+ * that such an action changes, and the sink writes with the target's foreign keys turned off. The keys come from a header of
+ * the event, or else from the target's catalog. This module also reports an incident if a cascade has run out of the source's
+ * order.
+ */
 import { isDeepStrictEqual } from "node:util";
 import { reportIncident, type TaskContext } from "@moldau/connect";
 import { cascadesFrom, type ForeignKey } from "@moldau/connectors-kit";
@@ -59,13 +64,13 @@ export class ForeignKeys {
   /** Call it for each batch that was written. An action that was taken out of order may have reached the wrong rows. */
   checkOrder(changes: readonly Change[], cascades: ReadonlyMap<Change, Cascade>): void {
     for (const change of changes.filter(isFromMysql)) {
-      const follows = (other: Change | undefined): boolean =>
+      const arrivesAfterLater = (other: Change | undefined): boolean =>
         other !== undefined &&
         partitionOf(other.position) !== partitionOf(change.position) &&
         isEarlier(momentOf(change)!, momentOf(other)!);
-      if (follows(this.reached.get(change.table))) this.reportDisorder(change.table);
+      if (arrivesAfterLater(this.reached.get(change.table))) this.reportDisorder(change.table);
       for (const { table } of cascades.get(change)?.keys ?? []) {
-        if (this.context.taskCount > 1 || follows(this.written.get(table))) this.reportDisorder(table);
+        if (this.context.taskCount > 1 || arrivesAfterLater(this.written.get(table))) this.reportDisorder(table);
         this.reached.set(table, change);
       }
       this.written.set(change.table, change);
@@ -98,6 +103,7 @@ export class ForeignKeys {
   }
 }
 
+/** Whether `other` is the create event that completes a change of the key. */
 function isCreationFor(deletion: Change, other: Change): boolean {
   return other.event?.op === "c" && isDeepStrictEqual(other.event.source, deletion.event!.source);
 }

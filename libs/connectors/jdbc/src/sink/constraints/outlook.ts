@@ -1,6 +1,9 @@
-// Looks ahead in the events to find the rows that a cascade must spare. When a delete is repeated, rows of the copy can refer
-// to a later parent with the same key. Their own events would restore them after the cascade, but would not restore their
-// children.
+/**
+ * Looks ahead in the events to find the rows that a cascading delete must spare. Suppose that a parent was deleted and created
+ * again, and a child was then updated to refer to it. If the delete event is repeated, the child in the target already refers
+ * to the new parent, and would be deleted with its own children. The repeated update would restore the child, but not those
+ * children.
+ */
 import { addTo } from "@moldau/base";
 import { type Change, type FieldValue, rowIdOf } from "../changes";
 
@@ -12,8 +15,9 @@ export interface Reference {
 }
 
 export class Outlook {
-  private places: Map<string, number[]> | undefined;
-  private readonly updates = new Map<string, Map<string, number[]>>();
+  private indexesByRow: Map<string, number[]> | undefined;
+  /** For each foreign key, the indexes of the updates by the parent that they refer to. It is built on demand. */
+  private readonly updatesByReference = new Map<string, Map<string, number[]>>();
 
   /** `changes` are those of a batch, followed by those that are still held. */
   constructor(private readonly changes: readonly Change[]) {}
@@ -22,28 +26,28 @@ export class Outlook {
   survivors(index: number, reference: Reference, parent: string): (readonly FieldValue[])[] {
     const { changes } = this;
     const id = JSON.stringify([reference.table, reference.columns]);
-    if (!this.updates.has(id))
-      this.updates.set(
+    if (!this.updatesByReference.has(id))
+      this.updatesByReference.set(
         id,
         this.indexBy(
           ({ table, event, keys, others }) =>
             table === reference.table && event?.op === "u" && reference.of([...keys, ...others]),
         ),
       );
-    return (this.updates.get(id)!.get(parent) ?? []).flatMap((at) => {
+    return (this.updatesByReference.get(id)!.get(parent) ?? []).flatMap((at) => {
       if (at <= index) return [];
-      this.places ??= this.indexBy((change) => change.event !== undefined && rowIdOf(change));
-      const next = this.places.get(rowIdOf(changes[at]!))!.find((each) => each > index)!;
+      this.indexesByRow ??= this.indexBy((change) => change.event !== undefined && rowIdOf(change));
+      const next = this.indexesByRow.get(rowIdOf(changes[at]!))!.find((each) => each > index)!;
       return changes[next]!.event!.op === "c" ? [] : [changes[at]!.keys];
     });
   }
 
   private indexBy(keyOf: (change: Change) => string | false): Map<string, number[]> {
-    const places = new Map<string, number[]>();
+    const indexes = new Map<string, number[]>();
     for (const [at, change] of this.changes.entries()) {
       const key = keyOf(change);
-      if (key !== false) addTo(places, key, at);
+      if (key !== false) addTo(indexes, key, at);
     }
-    return places;
+    return indexes;
   }
 }

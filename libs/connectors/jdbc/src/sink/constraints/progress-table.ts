@@ -1,4 +1,8 @@
-// Keeps the progress of each partition in the target, in the transaction of its rows.
+/**
+ * Stores in the target how far each partition has been written, in the same transaction as its rows. With that, the sink skips
+ * the events that it receives again after a restart. It matters only for a MySQL source with cascading foreign keys, where a
+ * repeated insert could restore a row that a cascade has deleted (see repeats.ts).
+ */
 import { type Context, errorKindOf, reportIncident, type TopicPartition } from "@moldau/connect";
 import { incident } from "@moldau/problems";
 import { type ColumnType, type Database, quoteTable, type TableName } from "../../database/database";
@@ -13,9 +17,10 @@ const TEXT: ColumnType = { kind: "string" };
 
 type Owner = Pick<Context<unknown>, "connectorName" | "log">;
 
+/** The changes that remain to be written. */
 export interface NewChanges {
   readonly changes: readonly Change[];
-  /** Stores the progress. */
+  /** Returns the statement that stores the progress, which belongs in the transaction of the changes. */
   sqlOf?(this: void, cascades: ReadonlyMap<Change, Cascade>): string;
   onCommitted?(this: void): void;
 }
@@ -73,6 +78,7 @@ export class ProgressTable {
     return table;
   }
 
+  /** The progress that this task has committed, by partition. */
   private readonly known = new Map<string, Progress>();
   /** The stored progress of all partitions. It is loaded again whenever this task meets a new partition. */
   private stored = new Map<string, Progress>();

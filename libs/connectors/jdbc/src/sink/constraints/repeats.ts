@@ -1,5 +1,9 @@
-// Recognizes the events of MySQL that the sink has already written. They are not harmless to repeat if cascades have no events:
-// a repeated insert restores a row, and the repeated delete no longer reaches it if a row in between is gone.
+/**
+ * Recognizes the change events of a MySQL source that the sink has already written. Repeating them is harmful, because
+ * cascades have no events: a repeated insert can restore a row that a cascade has deleted. Kafka repeats a record with the
+ * same offset. The source connector repeats an event with a new offset, but with the same *place* in the binlog, so both are
+ * compared.
+ */
 import { createHash } from "node:crypto";
 import { formatJson, type Struct } from "@moldau/connect";
 import { type Change, rowIdOf } from "../changes";
@@ -46,10 +50,11 @@ export function noProgress(): Progress {
 /** Advances `progress`, and returns whether the change is new. In case of doubt, the change counts as new. */
 export function advance(progress: Progress, change: Change): boolean {
   const { event, position } = change;
-  if (event === undefined)
-    return (
-      change.kind !== "delete" || (position.offset > progress.offset && digestOf(rowIdOf(change)) !== progress.deleted)
-    );
+  if (event === undefined) {
+    if (change.kind !== "delete") return true;
+    // A tombstone is new unless it is repeated, or follows its own delete event.
+    return position.offset > progress.offset && digestOf(rowIdOf(change)) !== progress.deleted;
+  }
   const madeMs = Number(event.ts_ms);
   if (position.offset <= progress.offset && madeMs <= progress.madeMs) return false;
   progress.offset = position.offset;
@@ -73,10 +78,8 @@ function advanceInBinlog(progress: Progress, change: Change, source: Struct): bo
   if (last && precedes(place, last)) return false;
   if (JSON.stringify(place) !== JSON.stringify(last)) progress.rows = {};
   progress.place = place;
-  const [row, digest] = [
-    digestOf(rowIdOf(change)),
-    digestOf(formatJson([source.row ?? null, change.event!.after ?? null])),
-  ];
+  const row = digestOf(rowIdOf(change));
+  const digest = digestOf(formatJson([source.row ?? null, change.event!.after ?? null]));
   if (progress.rows[row] === digest) return false;
   if (change.kind === "truncate") progress.rows = {};
   progress.rows[row] = digest;
@@ -90,9 +93,11 @@ function advanceInBinlog(progress: Progress, change: Change, source: Struct): bo
 function precedes(a: BinlogPlace, b: BinlogPlace): boolean {
   if (a.server !== b.server || a.timeMs !== b.timeMs) return false;
   if (a.gtid !== b.gtid && !hasLowerNumber(a.gtid, b.gtid)) return false;
-  return a.file === b.file ? a.pos < b.pos : (a.gtid === "" || a.gtid !== b.gtid) && hasLowerNumber(a.file, b.file);
+  if (a.file === b.file) return a.pos < b.pos;
+  return (a.gtid === "" || a.gtid !== b.gtid) && hasLowerNumber(a.file, b.file);
 }
 
+/** Whether two names differ only in their final number, which is lower in `a`, as in binlog.000007 and binlog.000008. */
 function hasLowerNumber(a: string, b: string): boolean {
   const [left, right] = [a.split(/(\d+)$/), b.split(/(\d+)$/)];
   return left[0] === right[0] && Number(left[1]) < Number(right[1]);

@@ -1,10 +1,14 @@
-// After a change of its offsets, the sink writes events again, which restores rows that cascades have deleted or changed since.
-// A repeated cascade corrects them if it refers to them directly. It cannot follow a row in between that is already gone.
-// Repeating the whole history is safe, because that also restores the rows in between.
+/**
+ * Detects when a *rewind* (a user's change of the sink's offsets) may undo a cascade of a foreign key. The sink then writes
+ * events again, which restores rows that cascades have deleted or changed since. The repeated cascade corrects its direct
+ * children, but cannot reach grandchildren through a child that is already gone. Repeating the whole history is safe, because
+ * that restores the child too. All times are `ts_ms` of events, the time at which the source connector made them.
+ */
 import type { Change } from "../changes";
 import type { Cascade } from "./foreign-keys";
 import { noProgress, type Progress } from "./repeats";
 
+/** Records when a cascade has last reached each table, and when it did so indirectly, through another row. */
 export function noteCascade(progress: Progress, { event }: Change, { edit, keys }: Cascade): void {
   const lastMs = Number(event!.ts_ms);
   const deleting = keys.filter(({ onDelete }) => onDelete === "CASCADE");

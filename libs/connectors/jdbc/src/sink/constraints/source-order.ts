@@ -1,9 +1,15 @@
-// The action of a foreign key applies to the rows that exist at that moment, so the sink must repeat it in the source's order.
-// Events are therefore held briefly, and merged across partitions. That also shows the sink which events follow.
+/**
+ * Merges change events from several partitions back into the order of the source database. The action of a foreign key applies
+ * to the rows that exist at that moment, so the sink must perform it in that order. Each event is held for a short time in the
+ * queue of its partition, and the queues are then merged by their *moments*.
+ */
 import type { Struct, TopicPartition } from "@moldau/connect";
 import { type Change, partitionOf } from "../changes";
 
-/** When the source connector made the event, and its place in the binlog. */
+/**
+ * The sort key of an event: the time at which the source connector made it, the number of the binlog file, the position, and
+ * the row.
+ */
 type Moment = readonly number[];
 
 interface Held {
@@ -12,7 +18,7 @@ interface Held {
   readonly tick: number;
 }
 
-/** A tick is at least a second in which the task has polled, so a slow database does not shorten the wait. */
+/** How long an event is held. The task ticks with each flush, so a slow database does not shorten the wait. */
 const HOLD_TICKS = 2;
 const HELD_MAX = 20_000;
 
@@ -62,7 +68,10 @@ export class SourceOrder {
         const head = cursor.queue[cursor.at];
         if (head && (!first || isEarlier(head.moment, first.queue[first.at]!.moment))) first = cursor;
       }
-      if (!first || (first.queue[first.at]!.tick + HOLD_TICKS > this.ticks && changes.length >= excess)) break;
+      if (!first) break;
+      const mustWait = first.queue[first.at]!.tick + HOLD_TICKS > this.ticks;
+      // Changes beyond HELD_MAX are released early.
+      if (mustWait && changes.length >= excess) break;
       changes.push(first.queue[first.at++]!.change);
     }
     const later =

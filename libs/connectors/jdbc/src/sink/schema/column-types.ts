@@ -1,4 +1,8 @@
-// Decides which columns of a copy get another type. Types are SQL, as the target spells them.
+/**
+ * Decides which columns of a copy (a target table that mirrors a source table) get another type. Types are SQL text, as the
+ * target spells them. A *family* is a group of types for the same kind of value, such as all numbers. A type can change after
+ * a *migration* of the source, or in a *resync*, with which a user asks for the table to be rebuilt.
+ */
 
 /** A column of the copy, and the type that it is to get. */
 export interface Retype {

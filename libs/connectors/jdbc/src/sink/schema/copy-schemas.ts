@@ -1,4 +1,9 @@
-// The operations with which the worker adapts the tables of a copy to the definitions in the source's catalog.
+/**
+ * The operations with which the Connect worker adapts the tables of a copy to the definitions in the source's catalog. Each
+ * gets a sample record with the source table's current schema. `inspect` tells whether work is due, and `follow` alters the
+ * table in place. If that is impossible, the sink's writes are *suspended*, and `rebuild` fills a new table and swaps it in. A
+ * comparison with the source follows. The state of each table is a `SchemaRecord` in the target (see schema-records.ts).
+ */
 import { ConfigError, type CopySchemas, errorKindOf, type SinkContext, type SinkRecord } from "@moldau/connect";
 import type { ConnectionContext } from "../../database/connect";
 import { displayName, type TableName } from "../../database/database";
@@ -24,7 +29,7 @@ export function copySchemas(
   const notes = schemas?.records ?? notesInMemory();
 
   /** Undefined if the record shows no definition, as after a converter without schemas. */
-  function open(record: SinkRecord) {
+  function tableOfSample(record: SinkRecord) {
     const example = changeOf(record, settings, { matches: () => false });
     if (example.kind === "skip" || definitionOf(example) === undefined) return undefined;
     return { example, source: sourceTableOf(example)!, table: target.table(example.table) };
@@ -68,7 +73,7 @@ export function copySchemas(
    * Turns a rejected change of the schema into a warning, because no row needs the table or the column yet. The first row that
    * does is rejected, and health reports that.
    */
-  async function tolerating<T>({ table }: Change, work: () => Promise<T>): Promise<T | undefined> {
+  async function warnIfRejected<T>({ table }: Change, work: () => Promise<T>): Promise<T | undefined> {
     try {
       return await work();
     } catch (error) {
@@ -80,7 +85,7 @@ export function copySchemas(
 
   return {
     async inspect(record) {
-      const opened = open(record);
+      const opened = tableOfSample(record);
       if (!schemas || !opened) return "followed";
       const { example, source, table } = opened;
       const known = await schemas.records.read(source);
@@ -93,13 +98,13 @@ export function copySchemas(
     },
 
     async follow(record) {
-      const { example, source, table } = open(record)!;
-      const outcome = await tolerating(example, () => schemas!.follow(table, example));
+      const { example, source, table } = tableOfSample(record)!;
+      const outcome = await warnIfRejected(example, () => schemas!.follow(table, example));
       if (outcome === undefined) return { needs: "nothing" };
       const { retypes, error, done } = outcome;
       if (errorKindOf(error) === "retriable") throw error!;
       if (outcome.isBlocked) return { needs: "nothing", obstacle: error!.message };
-      await tolerating(example, () => table.adapt(example));
+      await warnIfRejected(example, () => table.adapt(example));
       await dropColumns(table, example, outcome.record);
       if (outcome.record.phase === "suspended") return { needs: "rebuild" };
       const needs = outcome.record.needsComparison ? "comparison" : "nothing";
@@ -115,7 +120,7 @@ export function copySchemas(
     },
 
     async rebuild(record, { isRequested }) {
-      const opened = open(record);
+      const opened = tableOfSample(record);
       if (!opened || settings["insert.mode"] !== "upsert" || !opened.table.evolves)
         throw new ConfigError(
           "A resync needs events with schemas, and a sink with insert.mode=upsert and auto.evolve.",
@@ -145,7 +150,7 @@ export function copySchemas(
     },
 
     async reportSaved(record, report) {
-      const opened = open(record);
+      const opened = tableOfSample(record);
       return !opened || reportSaved(opened.table, { notes, source: opened.source }, report);
     },
 

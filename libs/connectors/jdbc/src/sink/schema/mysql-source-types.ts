@@ -11,7 +11,10 @@ const PLAIN =
 /** The length limits in utf8mb4, which holds the text of every character set. */
 const CHARACTERS_MAX = { column: 16_383, key: 768 };
 
-/** `generic` is the type that the field would get otherwise. Its collation keeps the keys apart that differ only in case. */
+/**
+ * Returns the source's type as SQL, or `generic`, the type that the field would get otherwise, if it cannot be used. Text
+ * keeps the collation of `generic`, which distinguishes keys that differ only in case.
+ */
 export function mysqlSourceType(
   database: Database,
   schema: Schema | undefined,
@@ -23,6 +26,7 @@ export function mysqlSourceType(
   const characterSet = / COLLATE \w+/.exec(generic)?.[0] ?? " CHARACTER SET utf8mb4";
   const [, number, ...attributes] = NUMBER.exec(name) ?? [];
   if (number !== undefined) {
+    // The only width of an integer that matters is that of tinyint(1), which means a boolean.
     const hasSize = number.endsWith("int") ? number === "tinyint" && length === 1 : length > 0 && scale >= 0;
     const size = number.endsWith("int") ? "(1)" : `(${length},${scale})`;
     return number + (hasSize ? size : "") + attributes.join("");

@@ -25,7 +25,11 @@ export interface RebuildOptions {
   aroundSwap(this: void, swap: () => Promise<void>, saved: TableName): Promise<void>;
 }
 
-/** @throws ConfigError if the table cannot be rebuilt */
+/**
+ * Locks the table against other rebuilds, and creates its staging table. The caller then passes the source's rows to `write`,
+ * calls `swap` with the changes that have happened meanwhile, and always calls `close`.
+ * @throws ConfigError if the table cannot be rebuilt
+ */
 export async function beginRebuild(options: RebuildOptions): Promise<TableRebuild> {
   const { context, settings, target, example } = options;
   const { database } = target;

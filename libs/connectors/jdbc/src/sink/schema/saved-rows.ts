@@ -13,6 +13,7 @@ import { type SavedNote, type SchemaRecord, type SchemaRecords, SessionLock } fr
 
 export type Notes = Pick<SchemaRecords, "readNote" | "writeNote" | "inTurn">;
 
+/** The table's stored record before a migration (`known`), and after it (`done`). */
 interface Migration {
   readonly known: SchemaRecord | undefined;
   readonly done: SchemaRecord;
@@ -33,7 +34,8 @@ export function rebuildLockOf(database: Database, quoted: string): SessionLock {
 }
 
 /**
- * Saves the rows with endangered values. Call it within `inTurn`, before the first change with a new definition.
+ * Copies the rows whose values in the user's own columns a migration would destroy to the table of removed rows. Call it
+ * within `inTurn`, the lock for a table's schema, before the first change with a new definition.
  * @throws ConfigError if the account cannot save the rows
  */
 export async function saveOwnValues(
@@ -93,6 +95,7 @@ export function noteSavedTable(notes: Notes, source: string, name: TableName): P
   });
 }
 
+/** Reports the saved rows that the notes list, and clears the notes. Returns false if a running rebuild prevents that. */
 export async function reportSaved(
   table: TargetTable,
   { notes, source }: { notes: Notes; source: string },

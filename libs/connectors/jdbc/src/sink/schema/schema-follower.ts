@@ -1,5 +1,11 @@
-// Keeps the types of a copy's columns equal to those of its source. The sink calls it in the order of the events, and the worker
-// with the source's catalog once the sink has caught up. `schema-records.ts` has the phases.
+/**
+ * Keeps the column types of a copy (a target table that mirrors a source table) equal to those of its source. The sink calls
+ * this module in the order of the events, and the worker calls it with the source's catalog once the sink has caught up.
+ *
+ * A `SchemaRecord` in the target stores each table's last definition and its phase: `current`, `outdated` (a change of types
+ * is pending, but the table takes writes) or `suspended` (the sink leaves out its writes). A table's *own* columns are those
+ * that the source does not have. Their values are saved before a migration would lose them.
+ */
 import { errorKindOf, type Log } from "@moldau/connect";
 import { displayName } from "../../database/database";
 import { type Change, exampleOfDelete, fieldsWithParameters, type FieldValue, sourceTableOf } from "../changes";
@@ -112,6 +118,10 @@ export class SchemaFollower {
     return this.records.inTurn(sourceTableOf(example)!, () => this.advance(table, example, { isInStream: false }));
   }
 
+  /**
+   * Brings the table as close to the change's definition as it safely can, and stores the resulting phase. `isInStream` is set
+   * for the sink, which defers slow changes to the worker.
+   */
   private async advance(table: TargetTable, change: Change, { isInStream }: { isInStream: boolean }): Promise<Outcome> {
     const source = sourceTableOf(change)!;
     await this.checkWriter();
@@ -120,15 +130,15 @@ export class SchemaFollower {
     if (!table.exists) await table.adapt(change);
     const plan = await planOf(table, change, { known, log: this.log });
     const { retypes, done } = plan;
-    // `keep` returns a record with the new definition and the former columns, for a table that has not been altered.
-    const keep = (phase: SchemaRecord["phase"]): SchemaRecord => ({
+    // `unaltered` returns a record with the new definition and the former columns, for a table that has not been altered.
+    const unaltered = (phase: SchemaRecord["phase"]): SchemaRecord => ({
       ...done,
       columns: known!.columns,
       phase,
       needsComparison: known!.needsComparison || phase === "suspended",
     });
-    const deferred = () => keep(known!.phase !== "suspended" && keepsFamilies(retypes) ? "outdated" : "suspended");
-    const end = async (record: SchemaRecord, error?: Error): Promise<Outcome> => {
+    const deferred = () => unaltered(known!.phase !== "suspended" && keepsFamilies(retypes) ? "outdated" : "suspended");
+    const storeOutcome = async (record: SchemaRecord, error?: Error): Promise<Outcome> => {
       await this.records.write(source, record);
       return { ...plan, record, error };
     };
@@ -138,25 +148,25 @@ export class SchemaFollower {
     } catch (error) {
       if (errorKindOf(error) !== "config") throw error;
       // The record keeps the former definition, so the next attempt saves the values.
-      const outcome = await end({ ...known!, phase: "suspended", needsComparison: true }, error as Error);
+      const outcome = await storeOutcome({ ...known!, phase: "suspended", needsComparison: true }, error as Error);
       return { ...outcome, isBlocked: true };
     }
-    if (isInStream && known?.phase === "suspended") return end(deferred());
-    if (retypes.length === 0) return end(done);
-    if (isInStream && (await isLarge(table))) return end(deferred());
+    if (isInStream && known?.phase === "suspended") return storeOutcome(deferred());
+    if (retypes.length === 0) return storeOutcome(done);
+    if (isInStream && (await isLarge(table))) return storeOutcome(deferred());
     // Only a rebuild can tell the rows of applications, whose values no comparison restores, from those of the source.
-    if (await mayRound(table, retypes)) return end(keep("suspended"));
+    if (await mayRound(table, retypes)) return storeOutcome(unaltered("suspended"));
     try {
       await alterInPlace(table, retypes);
     } catch (error) {
       const kind = errorKindOf(error);
       if (kind === undefined) throw error;
-      if (kind === "retriable") return end(deferred(), error as Error);
-      return end(keep(kind === "data" ? "suspended" : "outdated"), error as Error);
+      if (kind === "retriable") return storeOutcome(deferred(), error as Error);
+      return storeOutcome(unaltered(kind === "data" ? "suspended" : "outdated"), error as Error);
     }
     this.log.info(`${displayName(table.name)} has followed a migration, and changed ${describeRetypes(retypes)}.`);
     await table.describe();
-    return end(done);
+    return storeOutcome(done);
   }
 }
 
@@ -181,14 +191,14 @@ export async function planOf(
     const signature = columnSignatureOf(field.schema!, { isKey });
     const [former, column] = [columns.get(name), table.columnOf(name)];
     if (former?.signature === signature && !isResync) continue;
-    const mayChange = column !== undefined && !column.isGenerated && (isResync || former !== undefined);
+    const mayHaveChanged = isResync || former !== undefined;
+    const mayChange = column !== undefined && !column.isGenerated && mayHaveChanged;
     const wanted = await table.newTypeOf(field, change, { createsTypes: mayChange || column === undefined });
     columns.set(name, { name, signature, type: wanted });
     if (!mayChange) continue;
     const types = { present: column.definition!, wanted };
-    const isDue =
-      (former !== undefined && followsMigration({ ...types, former: former.type })) ||
-      (isResync && followsResync({ ...types, isExact: table.hasSourceTypes(change) }));
+    const isMigrated = former !== undefined && followsMigration({ ...types, former: former.type });
+    const isDue = isMigrated || (isResync && followsResync({ ...types, isExact: table.hasSourceTypes(change) }));
     if (isDue) retypes.push({ column: column.name, from: types.present, to: wanted });
     else await addLabels(table, field, log);
   }

@@ -14,9 +14,12 @@ export async function checkSwap(target: Target, table: TargetTable): Promise<{ h
   return { hasActions: false };
 }
 
-/** The swap deletes all rows, so a foreign key that refers to a single partition would cascade too. */
+/**
+ * The swap deletes all rows, so it checks the table's partitions too. session_replication_role=replica suppresses the actions
+ * with the firing mode O (origin), but not those with A (always) or R (replica).
+ */
 async function checkPostgresql(target: Target, { database, quoted }: TargetTable): Promise<{ hasActions: boolean }> {
-  const [[isRestricted, heir, optional, unavoidable]] = (await database.rows(`
+  const [[isRestricted, inheritingTable, suppressibleAction, unavoidableAction]] = (await database.rows(`
     WITH RECURSIVE root AS (SELECT to_regclass(${database.literal(quoted, { kind: "string" })})::oid AS id),
     tree AS (SELECT id FROM root UNION SELECT inhrelid FROM tree JOIN pg_inherits ON inhparent = id),
     actions (name, firing) AS (
@@ -30,24 +33,25 @@ async function checkPostgresql(target: Target, { database, quoted }: TargetTable
       (SELECT min(name) FROM actions WHERE firing IN ('A', 'R'))
     FROM root`)) as [[string, ...(string | null)[]]];
   if (isRestricted === "t") throw new ConfigError("Row security may hide some of its rows from the sink's role.");
-  if (heir) throw new ConfigError(`The table ${heir} inherits from it.`);
-  if (unavoidable)
+  if (inheritingTable) throw new ConfigError(`The table ${inheritingTable} inherits from it.`);
+  if (unavoidableAction)
     throw new ConfigError(
-      `Replacing its rows would set off the ${unavoidable}. Disable it until the table is rebuilt.`,
+      `Replacing its rows would set off the ${unavoidableAction}. Disable it until the table is rebuilt.`,
     );
-  if (optional && !(await target.mayIgnoreForeignKeys()))
-    throw new ConfigError(`Replacing its rows would set off the ${optional}. ${PERMISSION_REMEDY}`);
-  return { hasActions: Boolean(optional) };
+  if (suppressibleAction && !(await target.mayIgnoreForeignKeys()))
+    throw new ConfigError(`Replacing its rows would set off the ${suppressibleAction}. ${PERMISSION_REMEDY}`);
+  return { hasActions: Boolean(suppressibleAction) };
 }
 
 async function checkMysql({ database, name: table }: TargetTable): Promise<void> {
   const [schema, name] = [table.namespace ?? database.name, table.name].map((each) =>
     database.literal(each, { kind: "string" }),
   );
-  const [tie] = await database.rows(`
+  const [attached] = await database.rows(`
     SELECT 'foreign key', constraint_name FROM information_schema.key_column_usage WHERE referenced_table_name IS NOT NULL
       AND (table_schema = ${schema} AND table_name = ${name} OR referenced_table_schema = ${schema} AND referenced_table_name = ${name})
     UNION ALL SELECT 'trigger', trigger_name FROM information_schema.triggers
       WHERE event_object_schema = ${schema} AND event_object_table = ${name}`);
-  if (tie) throw new ConfigError(`A new table would lack the ${tie.join(" ")}. Drop it until the table is rebuilt.`);
+  if (attached)
+    throw new ConfigError(`A new table would lack the ${attached.join(" ")}. Drop it until the table is rebuilt.`);
 }

@@ -2,7 +2,9 @@
 //
 // In PostgreSQL, the rows move into the existing table within one transaction, which keeps its indexes, grants, constraints,
 // triggers, policies and partitions. MySQL has no transactions for DDL, so a table with the same definition is filled and renamed.
-// Both keep the columns and rows that the source does not have.
+// Both keep what other applications have added, and the source does not have: *own* columns and *extra* rows. These are first
+// copied to the table `former`. The table is then filled from the staging table, joined with the own columns, and the extra rows
+// are carried over. Extra rows that the new types cannot hold remain in the table `saved`.
 import { errorKindOf } from "@moldau/connect";
 import type { Target } from "../target";
 import type { TargetColumn, TargetTable } from "../target-table";
@@ -64,6 +66,10 @@ async function swapRows(options: SwapOptions): Promise<void> {
   await target.fence?.check();
 }
 
+/**
+ * MySQL's swap. It fills the table `next`, renames the old table to `saved` and `next` to the table's name, and then repeats
+ * what applications have written meanwhile.
+ */
 async function swapByName(options: SwapOptions): Promise<void> {
   const { target, table, names } = options;
   const { database } = table;
@@ -83,9 +89,9 @@ async function swapByName(options: SwapOptions): Promise<void> {
   await withShortLockWaits(database, async () => {
     await database.execute(`RENAME TABLE ${table.quoted} TO ${names.saved}, ${names.next} TO ${table.quoted}`);
   });
-  const hasChanges = await repeatChanges(options, layout);
+  const hasRepeatedChanges = await repeatChanges(options, layout);
   await carryOver(table, layout, { into: table.quoted, former: names.saved });
-  const isExact = hasChanges ? layout.isExact : "FALSE";
+  const isExact = hasRepeatedChanges ? layout.isExact : "FALSE";
   const isKept = `EXISTS (SELECT 1 FROM ${table.quoted} s WHERE ${layout.isSameRow} AND ${isExact})`;
   const isLost = `${layout.isExtra} AND NOT ${isKept}`;
   const hasLost = (await database.execute(`SELECT 1 FROM ${names.saved} f WHERE ${isLost} LIMIT 1`)) > 0;
