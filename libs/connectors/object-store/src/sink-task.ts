@@ -80,6 +80,7 @@ export class FileSinkTask implements SinkTask {
     this.sink.store.close();
   }
 
+  /** Stores all sealed files. If the open files exceed the budget, it first seals those of the partitions with the most bytes. */
   private async commitWithinBudget(): Promise<void> {
     const writers = [...this.writers.values()];
     const budgetBytes = this.sink.config["buffer.bytes.max"];
@@ -87,6 +88,7 @@ export class FileSinkTask implements SinkTask {
     if (openBytes > budgetBytes) {
       for (const writer of writers.sort((a, b) => b.openBytes - a.openBytes)) {
         if (openBytes <= budgetBytes * BUDGET_SHARE_AFTER_EVICTION) break;
+        // A writer that is still recovering cannot seal, and keeps its bytes.
         openBytes -= writer.openBytes;
         writer.seal();
         openBytes += writer.openBytes;

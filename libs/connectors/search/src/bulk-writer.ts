@@ -28,6 +28,7 @@ const SHARE_MIN = 1 / 64;
 const SHARE_GROWTH = 1.25;
 const APPLIED: Outcome = { kind: "applied" };
 
+/** Divides operations into *lanes*, which run concurrently. Each lane sends its requests one after another. */
 export class BulkWriter {
   /** The part of the configured size and concurrency that is used. It halves when the cluster pushes back. */
   private share = 1;
@@ -94,8 +95,8 @@ export class BulkWriter {
       if (outcome || !failure) return;
       const isLost = failure.type === "index_not_found_exception";
       if (isLost) this.listener.lostIndex(operation);
-      const isPassing = isLost || verdictOf(failure) === "conflict";
-      error ??= errorOf(`Writing to ${target.name}`, { failure }, { isRetriable: isPassing });
+      const isTransient = isLost || verdictOf(failure) === "conflict";
+      error ??= errorOf(`Writing to ${target.name}`, { failure }, { isRetriable: isTransient });
     });
     if (error) throw error;
   }

@@ -1,4 +1,8 @@
-// A value as a document for the mapping of its index, and the fields that this mapping still lacks.
+/**
+ * Converts a record's value into a document that suits the mapping of its Elasticsearch or OpenSearch index. The conversion
+ * walks the value and the mapping together. It also collects the fields that the mapping lacks, and the values that a mapped
+ * type cannot hold exactly.
+ */
 import { addTo } from "@moldau/base";
 import { cachedBySchema, DataError, fieldOf, isMap, isStruct, Schemas, setField } from "@moldau/connect";
 import type { Schema, Value } from "@moldau/connect";
@@ -19,6 +23,7 @@ export interface Fit {
   readonly losses: { readonly field: string; readonly type: string; readonly loss: Loss }[];
 }
 
+/** The position of a value in the document, with the mapping at that position. */
 interface Place {
   readonly path: readonly string[];
   readonly mapping: Mapping | undefined;
@@ -83,8 +88,8 @@ export function documentOf(
     }
     if (value === null || path.length === 0) return value;
     // With schema.ignore, a logical type counts only for a field that is mapped as a date.
-    const counts = !ignoresSchema || mapping?.type?.startsWith("date");
-    const own = counts ? scalar : { value, schema, logical: undefined };
+    const usesLogicalType = !ignoresSchema || mapping?.type?.startsWith("date");
+    const own = usesLogicalType ? scalar : { value, schema, logical: undefined };
     const field = path.join(".");
     if (!mapping) return isDynamic ? inField(field, () => inferableValueOf(own)) : encodedValueOf(own);
     const { value: result, loss } = inField(field, () => valueFor(mapping, own));
@@ -109,7 +114,8 @@ function childOf(parent: Place, name: string): Place {
   const dot = mapping ? -1 : name.indexOf(".");
   if (dot > 0 && parent.path.length <= DEPTH_MAX)
     return childOf(childOf(parent, name.slice(0, dot)), name.slice(dot + 1));
-  const isDynamic = (type === "object" || type === "nested") && enabled !== false && String(dynamic) === "true";
+  const hasFields = type === "object" || type === "nested";
+  const isDynamic = hasFields && enabled !== false && String(dynamic) === "true";
   return { path: [...parent.path, name], mapping, isDynamic };
 }
 

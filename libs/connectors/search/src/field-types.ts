@@ -91,7 +91,10 @@ export function encodedValueOf({ value, schema, logical }: Scalar): Value {
   return logical?.kind === "date" && isConnectType(schema!) ? Number(value) * DAY_MS : value;
 }
 
-/** @throws ValueError */
+/**
+ * Returns the form of a value for its field's existing mapping, and what queries lose if the mapping does not suit it.
+ * @throws ValueError
+ */
 export function valueFor(field: Mapping, scalar: Scalar): { value: Value; loss?: Loss | undefined } {
   const { value, schema, logical } = scalar;
   switch (logical?.kind) {

@@ -26,7 +26,7 @@ const REFRESH_MS = 30_000;
 export class Indices {
   private readonly known = new BoundedMap<string, Index>(KNOWN_MAX);
   /** The warnings and the failed additions, which are not repeated. */
-  private readonly done = new BoundedMap<string, true>(10 * KNOWN_MAX);
+  private readonly onceOnly = new BoundedMap<string, true>(10 * KNOWN_MAX);
 
   constructor(
     private readonly client: SearchClient,
@@ -60,7 +60,7 @@ export class Indices {
   async extend({ target, fit, hasSchema }: Operation): Promise<boolean> {
     const { name } = target;
     const index = this.known.get(name);
-    if (!index?.mapping || this.done.has(`${name} forbidden`)) return false;
+    if (!index?.mapping || this.onceOnly.has(`${name} forbidden`)) return false;
     const isFirst = hasSchema && index.mapping.properties === undefined;
     const missing = isFirst ? fit.missing : withoutTemplated(fit.missing, index.mapping);
     if (missing.length === 0) return false;
@@ -70,7 +70,7 @@ export class Indices {
     }
     const body = JSON.stringify(additionOf(missing, index.mapping));
     const attempt = `${name} ${createHash("sha256").update(body).digest("base64")}`;
-    if (this.done.has(attempt)) return false;
+    if (this.onceOnly.has(attempt)) return false;
 
     const response = await this.client.send({ method: "PUT", path: `${encodeURIComponent(name)}/_mapping`, body });
     const { failure } = response;
@@ -78,8 +78,8 @@ export class Indices {
       // A field that cannot be mapped must not stop the records without it.
       if (!isForbidden(failure) && verdictOf(failure) !== "document")
         throw errorOf(`Setting the mapping of ${name}`, response);
-      this.done.set(isForbidden(failure) ? `${name} forbidden` : attempt, true);
-      if (this.isNew(`${name} failed`))
+      this.onceOnly.set(isForbidden(failure) ? `${name} forbidden` : attempt, true);
+      if (this.isFirstTime(`${name} failed`))
         this.log.warn(
           `The cluster infers new fields of ${name}, because mapping them failed with ${describe(failure)}.`,
         );
@@ -95,11 +95,11 @@ export class Indices {
   async reviewDefaults({ target: { name }, fit, action, hasOwnId }: Operation): Promise<void> {
     if (hasOwnId || action === "create" || !this.known.get(name)?.mapping?.properties) return;
     for (const field of fit.missing.flatMap(({ path, hasDefault }) => (hasDefault ? path.join(".") : []))) {
-      if (this.done.has(`${name} ${field} default`)) continue;
+      if (this.onceOnly.has(`${name} ${field} default`)) continue;
       const body = JSON.stringify({ query: { bool: { must_not: { exists: { field } } } } });
       const path = `${encodeURIComponent(name)}/_count`;
       const response = await this.client.send<{ count?: number }>({ method: "POST", path, body });
-      this.done.set(`${name} ${field} default`, true);
+      this.onceOnly.set(`${name} ${field} default`, true);
       if (!response.failure && !response.body.count) continue;
       this.log.warn(
         `Older documents of the index ${name} ${response.failure ? "may " : ""}lack the new field ${field}, so queries do not see its default in them. For a captured table, run moldau connect snapshot.`,
@@ -110,7 +110,7 @@ export class Indices {
   /** Reports the losses of a document that was written. */
   reportLosses({ target: { name }, fit }: Operation): void {
     for (const { field, type, loss } of fit.losses) {
-      if (!this.isNew(`${name} ${field} ${loss}`)) continue;
+      if (!this.isFirstTime(`${name} ${field} ${loss}`)) continue;
       const subject = `The field ${field} of the index ${name} is mapped as ${type}`;
       const lossy = incident("mapping", { subject: `${name}:${field}`, mapping: subject });
       if (loss === "fraction") reportIncident(this.log, lossy);
@@ -135,7 +135,7 @@ export class Indices {
       });
     }
     if (response.failure && !isForbidden(response.failure)) throw errorOf(`Reading the mapping of ${name}`, response);
-    if (response.failure && this.isNew(`${name} hidden`))
+    if (response.failure && this.isFirstTime(`${name} hidden`))
       this.log.warn(`The user may not read the mapping of ${name}, so the connector neither creates nor maps it.`);
     // After a rollover, the write index is the one with the highest number.
     const mapping = response.failure ? undefined : response.body[Object.keys(response.body).sort().at(-1)!]?.mappings;
@@ -150,9 +150,9 @@ export class Indices {
     return indices.some(({ settings = {} }) => Object.values(settings).some((pipeline) => pipeline !== "_none"));
   }
 
-  private isNew(key: string): boolean {
-    if (this.done.has(key)) return false;
-    this.done.set(key, true);
+  private isFirstTime(key: string): boolean {
+    if (this.onceOnly.has(key)) return false;
+    this.onceOnly.set(key, true);
     return true;
   }
 }
@@ -161,6 +161,7 @@ function isForbidden({ status, type }: Failure): boolean {
   return status === 403 && type === "security_exception";
 }
 
+/** Removes the fields that one of the index's dynamic templates may map, because the user's template must decide those. */
 function withoutTemplated(missing: Fit["missing"], { dynamic_templates: named = [] }: Mapping): Fit["missing"] {
   const templates = named.flatMap((each) => Object.values(each));
   if (templates.length === 0) return missing;

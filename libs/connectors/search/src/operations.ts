@@ -18,6 +18,7 @@ export interface Operation {
   readonly hasOwnId: boolean;
   /** The action and its source, each with a newline. */
   readonly lines: string;
+  /** The fields that the index's mapping lacks, and the values that it cannot hold exactly. */
   readonly fit: Fit;
   /** Whether the missing fields come from a schema. */
   readonly hasSchema: boolean;
@@ -30,7 +31,10 @@ const UPDATE_RETRIES = 5;
 /** Returns undefined if the record is ignored. `version` is used instead of its offset. @throws DataError */
 export type OperationOf = (record: SinkRecord, version?: number) => Operation | undefined;
 
-/** @throws ConfigError */
+/**
+ * Checks the settings, and returns the function that converts a record to its bulk operation.
+ * @throws ConfigError
+ */
 export function operationsOf(
   config: SearchConfig,
   log?: Log,

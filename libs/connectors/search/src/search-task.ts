@@ -1,3 +1,9 @@
+/**
+ * The task of the Elasticsearch and OpenSearch sink. By default, a record's offset is the external version of its document, so
+ * the cluster rejects repeated and older records as conflicts. Offsets of different partitions are not comparable, however,
+ * and a key can move to another partition. The task therefore *holds* a conflicting operation, and may write it later over the
+ * higher version (`HeldConflicts`). It also looks for a newer record of the key in other partitions (`Successors`).
+ */
 import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, reportIncident } from "@moldau/connect";
 import type { Context, PartitionOffset, SinkContext, SinkRecord, SinkTask, TopicPartition } from "@moldau/connect";
@@ -220,13 +226,13 @@ export class SearchTask implements SinkTask {
     return outcome.kind === "conflict" && this.isOrderedByOffset(operation) ? outcome.failure.version : undefined;
   }
 
+  /** Returns the `create` operations that failed because a document with their id exists, if they are to be examined. */
   private withTakenIds(records: readonly SinkRecord[]): Operation[] {
     const examines = this.context.config["behavior.on.version.conflict"] === "WARN";
     return records.flatMap((record) => {
       const { operation, outcome } = this.settled.get(record) ?? {};
-      return outcome?.kind === "conflict" && operation?.action === "create" && (examines || operation.hasOwnId)
-        ? operation
-        : [];
+      if (outcome?.kind !== "conflict" || operation?.action !== "create") return [];
+      return examines || operation.hasOwnId ? operation : [];
     });
   }
 

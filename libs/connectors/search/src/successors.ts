@@ -1,6 +1,9 @@
-// The newer record of a key that has moved to another partition may be written by another task, and with a lower version. A
-// task therefore reads ahead in that partition for such records, its successors: before it writes the older record, and again
-// afterwards.
+/**
+ * When partitions are added, a key can move to another partition. Another task may then write its newer record first, and this
+ * task would overwrite that with an older one. A task therefore reads ahead in the other partition for newer records of its
+ * documents, their *successors*. It does so before it writes, to skip outdated records, and again afterwards, to find the
+ * successors that it may have *overtaken* and must write again. *Paths* are the fields that a record writes.
+ */
 import { errorKindOf, reportIncident, type SinkContext, type SinkRecord } from "@moldau/connect";
 import { incident } from "@moldau/problems";
 import type { Operation, OperationOf } from "./operations";
@@ -30,7 +33,7 @@ export class Successors {
   readonly overtaken: Map<string, Overtaken> = new Map();
   private readonly latest = new Map<string, Successor>();
   /** Most documents have the same fields, and share one set. */
-  private readonly shapes = new Map<string, Paths>();
+  private readonly sharedPaths = new Map<string, Paths>();
   private pathsLength = 0;
   private reportedTopic: string | undefined;
   private hasGivenUp = false;
@@ -49,6 +52,7 @@ export class Successors {
     return overlap === "all";
   }
 
+  /** Reads ahead for the successors of these operations. Those that replace a `sent` operation are added to `overtaken`. */
   async read({ unsent, sent }: Record<"unsent" | "sent", readonly Operation[]>): Promise<void> {
     const { readAfterMove } = this.context;
     if (!readAfterMove || this.hasGivenUp) return;
@@ -73,11 +77,11 @@ export class Successors {
   private unionOf(...all: readonly Paths[]): Paths {
     const union = new Set(all.flatMap((paths) => [...paths]));
     const text = JSON.stringify([...union]);
-    if (!this.shapes.has(text)) {
-      this.shapes.set(text, union);
+    if (!this.sharedPaths.has(text)) {
+      this.sharedPaths.set(text, union);
       this.pathsLength += text.length;
     }
-    return this.shapes.get(text)!;
+    return this.sharedPaths.get(text)!;
   }
 
   /** A record that is ignored or bad replaces nothing. */

@@ -14,7 +14,11 @@ const NAME_BYTES_MAX = 255;
 const FORBIDDEN = /[\\/*?"<>|,#: \p{Cc}\p{Cs}]/u;
 const MAPPING_KEY = "topic.to.external.resource.mapping";
 
-/** Returns the target of a topic, which throws a `DataError` if the topic has none. @throws ConfigError */
+/**
+ * Checks the settings, and returns a function that gives the target of a topic. That function throws a `DataError` if the
+ * topic cannot name an index.
+ * @throws ConfigError
+ */
 export function targetsOf(config: SearchConfig): (topic: string) => Target {
   const { "data.stream.type": type, "data.stream.dataset": dataset, "external.resource.usage": usage } = config;
   const hasType = type !== "" && type.toUpperCase() !== "NONE";

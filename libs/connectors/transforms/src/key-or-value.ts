@@ -45,6 +45,10 @@ export const sides: readonly Side[] = [
   },
 ];
 
+/**
+ * Defines both variants of a transform from one function. `create` returns the function that changes a `Datum`, which is the
+ * record's key in one variant and its value in the other.
+ */
 export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
   readonly javaPackage?: string;
   /** Another package with a class of this name that takes the same keys. */

@@ -8,7 +8,7 @@ export interface PendingFile {
   readonly folder: string;
   /** The name of the file that is written last, after its keys and headers. */
   readonly name: string;
-  /** See `OffsetRuns`. */
+  /** The offsets of the file's records, as runs of consecutive offsets in the encoding of `OffsetRuns`. */
   readonly offsets: readonly number[];
 }
 
@@ -17,7 +17,10 @@ export interface Commit {
   readonly nextOffset: number;
   /** No record below `nextOffset` has a later timestamp, unless the topic was recreated. */
   readonly timestampMsMax: number;
-  /** The timestamp of the record before `nextOffset`, and the key of the latest file. Release 0.4 wrote neither. */
+  /**
+   * The timestamp of the record before `nextOffset`, and the key of the latest file. They reveal a recreated topic and deleted
+   * files. Commit records of release 0.4 lack them, and those checks are then skipped.
+   */
   readonly last?: { readonly timestampMs: number; readonly file: string } | undefined;
   readonly pending: readonly PendingFile[];
 }

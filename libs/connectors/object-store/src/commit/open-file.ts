@@ -18,7 +18,10 @@ interface Part {
   state: { readonly writer: FileWriter } | { readonly bytes: Uint8Array } | "stored";
 }
 
-/** A file in memory, together with the files of its keys and headers. Its first record determines its schema. */
+/**
+ * A file that is being built in memory. It has one *part* for each `Content` that is stored of the records: their values, and
+ * optionally their keys and headers. Each part becomes an object in the store. The first record determines the schemas.
+ */
 export class OpenFile {
   readonly offsets = new OffsetRuns();
   private readonly parts: readonly Part[];

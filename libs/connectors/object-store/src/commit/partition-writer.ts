@@ -146,6 +146,10 @@ export class PartitionWriter {
     return `${this.id.topic}-${this.id.partition}`;
   }
 
+  /**
+   * Appends a record to its file: one that an interrupted commit lacks, or an open file of its folder. A record that is
+   * already stored is only checked.
+   */
   private route(record: SinkRecord, nowMs: number): void {
     const { layout, rotation, contentsOf } = this.sink;
     const missing = this.missing?.fileOf(record.offset);

@@ -1,4 +1,5 @@
-// A task skips the offsets that the commit record covers. That is right after a crash, but it would lose records if the topic was
+// The commit record, a document in the store, says how far a partition has been written. A task skips the offsets that it covers.
+// That is right after a crash, but it would lose records if the topic was
 // recreated or restored, or if the group was moved back to replace deleted files.
 import { shellWord } from "@moldau/base";
 import {
@@ -29,7 +30,8 @@ export async function reviewRepetition(sink: Surroundings, commit: Commit, first
   const { topic, partition, offset } = first;
   const { nextOffset, last, pending } = commit;
   const endOffset = (await sink.endOffsetOf?.({ topic, partition })) ?? Infinity;
-  if (endOffset < nextOffset) throw otherRecords(sink, commit, first, `the partition ends at offset ${endOffset}`);
+  if (endOffset < nextOffset)
+    throw differentRecordsError(sink, commit, first, `the partition ends at offset ${endOffset}`);
   // The commit was interrupted, so the group cannot have reached its end.
   if (pending.length > 0) return;
   const message = `Offsets ${offset} to ${nextOffset - 1} of ${topic}-${partition} are skipped, because they were already written to ${sink.store.location}.`;
@@ -48,10 +50,15 @@ export function checkRepeated(sink: Surroundings, commit: Commit, record: SinkRe
   const isOtherLast = offset === commit.nextOffset - 1 && commit.last && timestampMs !== commit.last.timestampMs;
   if (timestampMs <= commit.timestampMsMax && !isOtherLast) return;
   const evidence = `the record at offset ${offset} ${isOtherLast ? "has another timestamp" : "is newer than all of them"}`;
-  throw otherRecords(sink, commit, { topic, partition, offset }, evidence);
+  throw differentRecordsError(sink, commit, { topic, partition, offset }, evidence);
 }
 
-function otherRecords(sink: Surroundings, { nextOffset }: Commit, at: PartitionOffset, evidence: string): ConfigError {
+function differentRecordsError(
+  sink: Surroundings,
+  { nextOffset }: Commit,
+  at: PartitionOffset,
+  evidence: string,
+): ConfigError {
   return new ConfigError(
     `${sink.store.location} has the records of ${at.topic}-${at.partition} up to offset ${nextOffset}, but ${evidence}. If the topic was recreated or restored, stop the connector, set another topics.dir, and run ${resetCommand(sink)}.`,
   );

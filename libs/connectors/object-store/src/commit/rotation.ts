@@ -31,9 +31,8 @@ export class Rotation {
 
   isDue(span: Span, nowMs: number): boolean {
     const { "flush.size": recordsMax, "rotate.idle.ms": idleMs } = this.config;
-    return (
-      span.recordCount >= recordsMax || nowMs >= span.deadlineMs || (idleMs > 0 && nowMs - span.appendedMs >= idleMs)
-    );
+    const isIdle = idleMs > 0 && nowMs - span.appendedMs >= idleMs;
+    return span.recordCount >= recordsMax || nowMs >= span.deadlineMs || isIdle;
   }
 
   /**
@@ -44,8 +43,7 @@ export class Rotation {
     const intervalMs = this.config["rotate.interval.ms"];
     const { timeMs, opensFolder } = record;
     if (intervalMs <= 0 || timeMs === undefined || span.firstTimeMs === undefined) return false;
-    return (
-      timeMs - span.firstTimeMs >= intervalMs || (this.layout.isTimeBased && opensFolder && timeMs > span.timeMsMax)
-    );
+    const opensLaterFolder = this.layout.isTimeBased && opensFolder && timeMs > span.timeMsMax;
+    return timeMs - span.firstTimeMs >= intervalMs || opensLaterFolder;
   }
 }

@@ -1,4 +1,7 @@
-// The types that Avro and Parquet share, for the logical types that Connect itself lacks.
+/**
+ * Rules that convert logical types which Connect itself lacks, such as Debezium's MicroTimestamp, to the types that Avro and
+ * Parquet share. A rule returns the new schema and the conversion of a value, or undefined to keep the field as it is.
+ */
 import { isConnectType, type Schema, Schemas } from "@moldau/connect";
 import type { Conversion, TypeRule } from "@moldau/connectors-kit";
 import { AVRO_LOGICAL_TYPE, DAY_NANOS, exactUnits, logicalText, type LogicalType, ValueError } from "@moldau/rows";

@@ -65,15 +65,20 @@ export async function loadContents(config: SinkConfig, folders: FolderTypes, log
     valueOf: (record) => record.value,
   };
   const mode = config["logical.types"];
-  const all = [...sidecars, values].map((each) => withTypes(each, { mode, folders, log }));
-  const ofTombstone = all.slice(0, -1);
-  const dependsOnFolder = mode === "auto" && all.some(({ format }) => format.hasOneSchema);
+  const allContents = [...sidecars, values].map((each) => withTypes(each, { mode, folders, log }));
+  // A tombstone has no value, so only its key and its headers are stored.
+  const ofTombstone = allContents.slice(0, -1);
+  const dependsOnFolder = mode === "auto" && allContents.some(({ format }) => format.hasOneSchema);
   return {
     prepare: (records) => (dependsOnFolder ? folders.prepare(records) : undefined),
-    contentsOf: (record) => (record.value === null ? ofTombstone : all),
+    contentsOf: (record) => (record.value === null ? ofTombstone : allContents),
   };
 }
 
+/**
+ * Adds the conversion of logical types. With `logical.types=auto`, it applies only where `folders` says that the topic's files
+ * have converted types.
+ */
 function withTypes(
   content: Content,
   { mode, folders, log }: { mode: SinkConfig["logical.types"]; folders: FolderTypes; log: Log },

@@ -193,6 +193,7 @@ function decimalOf(schema: Schema): Type {
   const precision = Math.max(scale, Number.isInteger(declared) && declared > 0 ? declared : DECIMAL_PRECISION);
   if (precision > PRECISION_MAX) throw new DataError(`Parquet files have decimals of up to ${PRECISION_MAX} digits.`);
   const limit = 10n ** BigInt(precision);
+  // The smallest physical type that holds the digits is used. A byte array needs one more bit for the sign.
   const storage: Type["element"] =
     precision <= 18
       ? { type: precision <= 9 ? "INT32" : "INT64" }

@@ -1,4 +1,8 @@
-// `schema.compatibility`: whether a record of another schema can go into an open file, and how.
+/**
+ * Implements `schema.compatibility`: decides whether a record with another schema can go into an open file. If so, a
+ * *projection* converts its value to the file's schema, by widening numbers, dropping extra fields and filling in defaults.
+ * FORWARD projects newer versions to the file's, and the other modes older ones.
+ */
 import { cachedBySchema, fieldOf, formatJson, setField } from "@moldau/connect";
 import type { Schema, Value } from "@moldau/connect";
 import { checks } from "@moldau/connectors-converters";

@@ -16,7 +16,10 @@ export interface Partitioner {
   folderOf(record: SinkRecord, timeMs: number): string;
 }
 
-/** @throws ConfigError */
+/**
+ * Returns the partitioner of `partitioner.class`, which chooses the folder of each record.
+ * @throws ConfigError
+ */
 export function partitionerOf(config: SinkConfig, zone: Zone): Partitioner {
   switch (simpleName(config["partitioner.class"]) as PartitionerName) {
     case "DefaultPartitioner":
@@ -91,7 +94,8 @@ function fromJoda(pattern: string, locale: string): string {
         `does not support ${text[0]}. Use Y, M, d, D, H, h, m, s, S, E and a, and put other text in quotes`,
       );
     }
-    const isName = letter === "E" || letter === "a" || (letter === "M" && text.length > 2);
+    const isMonthName = letter === "M" && text.length > 2;
+    const isName = letter === "E" || letter === "a" || isMonthName;
     if (isName && !/^(en([-_].*)?|US|UK|)$/i.test(locale)) throw invalid(`has ${text}, which needs an English locale`);
     return text.replaceAll("Y", "y");
   });

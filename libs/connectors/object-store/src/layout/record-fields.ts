@@ -15,7 +15,10 @@ interface Found {
   readonly schema: Schema | undefined;
 }
 
-/** A field whose name contains the dot takes precedence over a nested one. Without a schema, an absent field is null. */
+/**
+ * Finds the field at a path such as `address.city`. A field whose name contains the dot takes precedence over a nested one.
+ * Without a schema, an absent field is null.
+ */
 function find({ value, schema }: Found, path: string, fullPath = path): Found {
   if (value === null) return { value, schema: undefined };
   if (!isStruct(value) && !isMap(value))

@@ -14,6 +14,10 @@ export function connectErrorOf(error: unknown): unknown {
   return new (isTransient ? RetriableError : ConfigError)(`${error.message}.`, { cause: error });
 }
 
+/**
+ * Adapts an object store such as S3 to the sink's `FileStore`. `swap` is a conditional write, which becomes a plain one if the
+ * store has none.
+ */
 export function fromObjectStore(store: ObjectStore, { signal, log }: Context<unknown>): FileStore {
   let hasConditions = true;
   const call = <T>(work: Promise<T>): Promise<T> =>

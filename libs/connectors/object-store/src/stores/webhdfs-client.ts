@@ -38,6 +38,7 @@ const PERMANENT = [
 const MESSAGE_LENGTH_MAX = 300;
 
 export class WebHdfsClient {
+  /** The index of the NameNode that has responded last. */
   private active = 0;
 
   constructor(

@@ -71,6 +71,10 @@ const OPERATORS: Readonly<Record<string, (a: Value, b: Value) => boolean>> = {
   contains: (a, b) => (typeof a === "string" && typeof b === "string" ? a.includes(b) : isIn(b, a)),
 };
 
+/**
+ * A recursive-descent parser that consumes `rest`, and compiles each rule to a function. The precedence rises from `or`
+ * through `and` and `term` to `comparison`.
+ */
 class Parser {
   constructor(
     private rest: string,
@@ -87,7 +91,9 @@ class Parser {
   steps(): Select {
     const steps: (string | number)[] = [];
     for (let step; (step = this.take(/^(?:\.([\p{L}\w$-]+)|\.?\[(?:(['"])((?:(?!\2).)*)\2|(-?\d+))\])/u));) {
-      steps.push(step[1] ?? step[3] ?? Number(step[4]));
+      // A step is .name, ['name'] or [index].
+      const [, plainName, , quotedName, index] = step;
+      steps.push(plainName ?? quotedName ?? Number(index));
     }
     return (value) => steps.reduce<Value | undefined>(childOf, value);
   }

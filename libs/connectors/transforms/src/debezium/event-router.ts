@@ -1,3 +1,8 @@
+/**
+ * Debezium's transform for the outbox pattern. An application inserts each of its events as a row into an outbox table, in the
+ * transaction of its own changes. This transform turns the change event of such a row into the application's event: one column
+ * chooses the topic (the *route*), and others become the key, the value (the *payload*) and headers.
+ */
 import { checkPattern } from "@moldau/base";
 import {
   type ConfigOf,
@@ -111,23 +116,23 @@ export const eventRouter = defineTransform({
       if (typeof route !== "string") throw new DataError(`The column ${config["route.by.field"]} must hold a string.`);
       const payload = payloadOf(read(config["table.field.event.payload"]), config, log);
       const headers: Header[] = [...(record.headers ?? []), { key: "id", ...read(config["table.field.event.id"]) }];
-      const wrapped: [string, Datum][] = [];
+      const envelopeFields: [string, Datum][] = [];
       let partition: number | undefined;
       for (const { name, placement, alias } of placements) {
         if (!has(name) && !config["table.fields.additional.error.on.missing"]) continue;
         if (placement === "header") headers.push({ key: alias, ...read(name) });
-        else if (placement === "envelope") wrapped.push([alias, read(name)]);
+        else if (placement === "envelope") envelopeFields.push([alias, read(name)]);
         else partition = (read(name).value as number | null) ?? undefined;
       }
 
       let result = payload;
       const isEmpty = payload.value === null || (typeof payload.value === "string" && payload.value.trim() === "");
       if (isEmpty && config["route.tombstone.on.empty.payload"]) result = { schema: undefined, value: null };
-      else if (wrapped.length > 0) {
+      else if (envelopeFields.length > 0) {
         const versionColumn = config["table.field.event.schema.version"];
         const version = versionColumn ? ((read(versionColumn).value as number | null) ?? undefined) : undefined;
         const name = rowSchema?.name?.replace(/[^.]*$/, (last) => `${route}.${last}`) ?? route;
-        result = wrap([["payload", payload], ...wrapped], rowSchema && Schemas.struct([], { name, version }));
+        result = wrap([["payload", payload], ...envelopeFields], rowSchema && Schemas.struct([], { name, version }));
       }
 
       const key = read(config["table.field.event.key"]);
@@ -158,6 +163,7 @@ function payloadOf(payload: Datum, given: ConfigOf<typeof config>, log: Log): Da
   }
 }
 
+/** Returns a struct of the fields. It has a schema, with the name and version of `basis`, only if all fields have one. */
 function wrap(fields: readonly [string, Datum][], basis: StructSchema | undefined): Datum {
   const isTyped = basis && fields.every(([, { schema }]) => schema);
   return {

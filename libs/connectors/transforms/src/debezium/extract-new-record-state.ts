@@ -1,3 +1,7 @@
+/**
+ * Debezium's transform that unwraps a change event (the *envelope*, with `before`, `after`, `source` and `op`) into the plain
+ * row. It can copy fields of the envelope into the row or into headers, and decides what becomes of deletes and tombstones.
+ */
 import {
   cachedBySchema,
   type ConfigOf,
@@ -60,7 +64,7 @@ export const extractNewRecordState = defineTransform({
     // Debezium fills in defaults only where it adds __deleted.
     const read = fieldReader({ "replace.null.with.default": marksDeletes && config["replace.null.with.default"] });
 
-    const planOf = cachedBySchema((envelope: StructSchema) => {
+    const schemasOf = cachedBySchema((envelope: StructSchema) => {
       const row = requireField(envelope, "after").schema as StructSchema;
       const added = fields.flatMap((reference) => {
         const schema = schemaAt(envelope, reference);
@@ -95,11 +99,11 @@ export const extractNewRecordState = defineTransform({
       const isDelete = !isStruct(after);
       if (!isStruct(row) || (isDelete && deletes === "drop")) return null;
 
-      const plan = envelope.schema && planOf(envelope.schema);
+      const schemas = envelope.schema && schemasOf(envelope.schema);
       const route = config["route.by.field"] && fieldOf(row, config["route.by.field"]);
       const added = headers.flatMap((reference, index) => {
-        const schema = plan?.headerSchemas[index];
-        return plan && !schema ? [] : [{ key: reference.name, value: valueAt(envelope.value, reference), schema }];
+        const schema = schemas?.headerSchemas[index];
+        return schemas && !schema ? [] : [{ key: reference.name, value: valueAt(envelope.value, reference), schema }];
       });
       const result = {
         ...record,
@@ -107,13 +111,13 @@ export const extractNewRecordState = defineTransform({
         headers: withHeaders(record, added),
       };
       if (isDelete && !marksDeletes)
-        return { ...result, valueSchema: deletes === "null" ? plan?.row : undefined, value: null };
-      if (!marksDeletes && fields.length === 0) return { ...result, valueSchema: plan?.result, value: row };
+        return { ...result, valueSchema: deletes === "null" ? schemas?.row : undefined, value: null };
+      if (!marksDeletes && fields.length === 0) return { ...result, valueSchema: schemas?.result, value: row };
 
-      const entries = entriesOf({ schema: plan?.row, value: row }, read, "ExtractNewRecordState");
+      const entries = entriesOf({ schema: schemas?.row, value: row }, read, "ExtractNewRecordState");
       if (marksDeletes) entries.push(["__deleted", String(isDelete)]);
       for (const reference of fields) entries.push([reference.name, valueAt(envelope.value, reference)]);
-      return { ...result, valueSchema: plan?.result, value: structOf(entries) };
+      return { ...result, valueSchema: schemas?.result, value: structOf(entries) };
     };
   },
 });
@@ -124,6 +128,7 @@ interface Handling {
   readonly keepsTombstones: boolean;
 }
 
+/** Debezium 2's two keys apply only if one of them is set and `delete.tombstone.handling.mode` is not. */
 function handlingOf(given: ConfigOf<typeof config>): Handling {
   const { "delete.tombstone.handling.mode": mode, "delete.handling.mode": oldMode, "drop.tombstones": drops } = given;
   if (mode === undefined && (oldMode !== undefined || drops !== undefined)) {
@@ -146,6 +151,10 @@ interface Reference {
   readonly name: string;
 }
 
+/**
+ * Parses `[parent.]field[:newName]`. Without a parent, the name of the field decides whether it is in the envelope,
+ * `transaction` or `source`.
+ */
 function referenceOf(text: string, prefix: string): Reference {
   const [path, newName] = text.split(":") as [string, string?];
   const [first, second] = path.split(".") as [string, string?];

@@ -82,7 +82,10 @@ export const headerToValue = defineTransform({
   },
 });
 
-/** Converters cache their work by the identity of a schema, so equal inputs must give the same object. */
+/**
+ * Returns a cached function that adds a field at `path` to a schema. Converters cache their work by the identity of a schema,
+ * so equal inputs must give the same object.
+ */
 function extendedSchemas(path: readonly string[]): (schema: Schema, added: Schema) => Schema {
   const cacheOf = cachedBySchema(() => new BoundedMap<Schema, Schema>(HEADER_SCHEMAS_MAX));
   return (schema, added) => {

@@ -72,7 +72,10 @@ export const timezoneConverter = defineTransform({
     if (included.length > 0 && excluded.length > 0)
       throw new ConfigError("Set either include.list or exclude.list, not both.", { key: "exclude.list" });
     const zone = zoneOf(id);
-    const listed = [...included, ...excluded].map((rule) => RULE.exec(rule)!);
+    const listed = [...included, ...excluded].map((rule) => {
+      const [, kind, name, column] = RULE.exec(rule)!;
+      return { kind, name, column };
+    });
     const timesOf = cachedBySchema((row: Schema) =>
       row.type === "struct" ? row.fields.filter(({ schema }) => CONVERSIONS.has(schema.name)) : [],
     );
@@ -82,10 +85,14 @@ export const timezoneConverter = defineTransform({
       if (!envelope.schema) throw new DataError("TimezoneConverter needs the event's schema. Check the converter.");
       const value = { ...envelope.value };
       const table = isStruct(value.source) ? value.source.table : null;
-      const own = listed.filter(
-        ([, kind, name]) => (kind !== "topic" && name === table) || (kind !== "source" && name === record.topic),
-      );
-      const isSelected = (name: string) => own.some(([, , , column = name]) => column === name) === included.length > 0;
+      const applicable = listed.filter(({ kind, name }) => {
+        const matchesTable = kind !== "topic" && name === table;
+        return matchesTable || (kind !== "source" && name === record.topic);
+      });
+      const isSelected = (name: string): boolean => {
+        const isListed = applicable.some(({ column }) => column === undefined || column === name);
+        return included.length > 0 ? isListed : !isListed;
+      };
       for (const { name: part, schema } of envelope.schema.fields) {
         const given = value[part];
         if ((part !== "before" && part !== "after") || !isStruct(given)) continue;

@@ -68,7 +68,8 @@ function parseSpec(spec: readonly string[]): { whole: Target | undefined; byFiel
   for (const element of spec) {
     const parts = element.split(":").map((part) => part.trim());
     const target = targets.find((each) => each === parts.at(-1)!.toLowerCase());
-    if (!target || parts.length > 2 || (parts.length === 1 && spec.length > 1)) {
+    const isBareTypeInList = parts.length === 1 && spec.length > 1;
+    if (!target || parts.length > 2 || isBareTypeInList) {
       const forms = `Write one type, or a list of field:type. The types are ${targets.join(", ")}.`;
       throw new ConfigError(`Cast does not accept ${element}. ${forms}`, { key: "spec" });
     }
@@ -104,7 +105,8 @@ export function castValue(value: Value, schema: Schema | undefined, target: Excl
     throw misfit(value, target);
   }
   const integer = isDecimal(value) ? value.toBigInt() : BigInt(typeof value === "number" ? Math.trunc(value) : value);
-  if (BigInt.asIntN(Number(target.slice(3)), integer) !== integer) throw misfit(value, target);
+  const bits = Number(target.slice("int".length));
+  if (BigInt.asIntN(bits, integer) !== integer) throw misfit(value, target);
   return int64(integer);
 }
 

@@ -77,6 +77,7 @@ export const timestampConverter = onKeyOrValue({
     const parse = timestampParser(format);
     const units = unitsPerSecond[config["unix.precision"]];
 
+    // Each conversion reads the value into milliseconds since the epoch, and writes those in the target form.
     const readers: Record<Form, (value: Value) => number> = {
       string(text) {
         if (format === "") throw new DataError("TimestampConverter needs format to read a string.");

@@ -36,7 +36,8 @@ export const changeRows = defineTransform({
       const { topic, partition, offset, key, keySchema } = record as SinkRecord;
       const envelope = envelopeOf(record);
       const row = envelope ? envelope.schema && requireField(envelope.schema, "after").schema : keySchema;
-      if (offset === undefined || row?.type !== "struct" || (!envelope && record.value !== null))
+      const isEventOrTombstone = envelope || record.value === null;
+      if (offset === undefined || row?.type !== "struct" || !isEventOrTombstone)
         throw new DataError("ChangeRows needs the change events of a sink, with their schemas.");
       const after = envelope?.value.after ?? null;
       const isDelete = !isStruct(after);
