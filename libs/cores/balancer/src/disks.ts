@@ -7,7 +7,11 @@ export const USAGE_TARGET = 0.75;
 /** A missing replica is worse than a nearly full disk, so repairs and drains may go up to here. */
 export const USAGE_MAX = 0.95;
 
-/** The space of the file systems, with the effect of running and planned moves. */
+/**
+ * Predicts the usage of the brokers' file systems (*volumes*), with the effect of running and planned moves. Several log
+ * directories can share a volume. A *departure* is a replica that leaves a directory. Its space is freed only after a delay,
+ * so the departures of `earlier` plans still count.
+ */
 export class Disks {
   /** The departures that this plan has noted. */
   readonly departures = new Map<string, Departure>();

@@ -198,6 +198,7 @@ export class Layout {
     );
   }
 
+  /** Plans a reassignment to these replicas, and updates the brokers and disks of the model. */
   move(slot: Slot, to: readonly NodeId[], purpose: Purpose): void {
     const from = slot.replicas;
     const added = to.filter((id) => !from.includes(id) && !slot.state.removing.includes(id));
@@ -222,7 +223,10 @@ export class Layout {
     this.record(slot, { from: replicas, to: replicas, bytes, places: [place], ...purpose });
   }
 
-  /** Counts the partitions that the same obstacle affects. */
+  /**
+   * Records an obstacle, which tells the operator why a goal is not reached. It counts the partitions that the same obstacle
+   * affects.
+   */
   note(first: BalancerObstacle, slot?: Slot): void {
     const key = `${first.goal} ${first.message}`;
     const obstacle = this.obstacles.get(key) ?? first;
@@ -294,6 +298,7 @@ export class Layout {
     if (isUrgent(goal)) this.broker(nodeId).urgentCopies += cost;
   }
 
+  /** Adds a partition's replicas to the sums of their brokers, or with a sign of -1 removes them. */
   private count(slot: Slot, sign: 1 | -1): void {
     const shares = this.topicShares.get(slot.siblings);
     for (const id of slot.replicas) {

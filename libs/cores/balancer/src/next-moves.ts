@@ -12,8 +12,10 @@ import { type Broker, isRunning, Layout, leaderRateOf } from "./layout";
 import { reviewRunningMoves } from "./running-moves";
 
 /**
- * The next few moves of a running cluster, in the order of their goals. The goals that the mode allows come first, and the
- * others continue from their result as advice. Deterministic.
+ * Plans the next few replica moves of a running cluster. The goals run in order of urgency: drain and repair, spread over
+ * racks, relieve disks, even out the load. Each adds moves to one `Layout`, a model of the cluster after the moves so far. The
+ * moves of the goals that `mode` allows are to be executed, and the later ones are returned as advice. The result is
+ * deterministic.
  */
 export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): Steps<Plan> {
   const { mode } = settings;
@@ -69,7 +71,8 @@ function isThirdDown(members: readonly Broker[]): boolean {
 function isSingleFailure(members: readonly Broker[]): boolean {
   const machinesOf = (brokers: readonly Broker[]) => new Set(brokers.map(({ id, state }) => state.machine || id)).size;
   const down = members.filter(({ state }) => !isRunning(state));
-  return (down.length === 1 && members.length >= 3) || (machinesOf(down) === 1 && machinesOf(members) >= 3);
+  if (down.length === 1 && members.length >= 3) return true;
+  return machinesOf(down) === 1 && machinesOf(members) >= 3;
 }
 
 function noteOutage(layout: Layout, members: readonly Broker[], isOutage: boolean): void {

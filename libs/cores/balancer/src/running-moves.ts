@@ -15,7 +15,11 @@ const GOALS_OF_MODE: Record<BalancerMode, readonly BalancerGoal[]> = {
 
 export const BALANCER_GOALS = GOALS_OF_MODE.full;
 
-/** Cancels the balancer's moves that have lost their purpose or cannot finish, and notes what the others wait for. */
+/**
+ * Cancels the balancer's moves that have lost their purpose or cannot finish, and notes what the others wait for. A slot is a
+ * partition in the plan. Its `ownGoal` is the goal for which the balancer has started its reassignment, and is undefined if an
+ * operator has.
+ */
 export function* reviewRunningMoves(layout: Layout, mode: BalancerMode): Steps<Cancellation[]> {
   const cancellations: Cancellation[] = [];
   for (const slot of layout.reassigning) {

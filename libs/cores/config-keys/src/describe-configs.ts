@@ -1,3 +1,8 @@
+/**
+ * Builds the entries of DescribeConfigs responses. A key's *synonyms* are all values that apply to it, in order of precedence:
+ * the resource's own, the broker's dynamic and static ones (possibly under another key, such as log.retention.hours), and the
+ * default. The first synonym is the value in force.
+ */
 import { canonicalValue, type ConfigDefinition, type ConfigType, scaled, type Synonym } from "./definitions/definition";
 import {
   brokerConfigDefinitions,
@@ -203,6 +208,7 @@ function brokerSynonyms(synonyms: readonly Synonym[], broker: BrokerLayers): Sca
   return found;
 }
 
+/** Builds the entry for a key from its synonyms. `unset` is the value if there are none. */
 function entry(
   definition: ConfigDefinition,
   found: readonly ScaledSynonym[],

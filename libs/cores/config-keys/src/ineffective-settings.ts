@@ -16,10 +16,10 @@ export function settingsForOtherRoles(given: Settings, roles: readonly string[])
 function otherRolesWarning(key: string, roles: readonly string[]): string | undefined {
   const readers = readersOf(key);
   if (readers.roles.length === 0 || isRead(key, roles)) return undefined;
-  const here = readers.partly?.roles.some((role) => roles.includes(role))
+  const effectHere = readers.partly?.roles.some((role) => roles.includes(role))
     ? `only ${readers.partly.effect}`
     : "has no effect";
-  return `${key} ${here} on this node: set it on the nodes with the role ${readers.roles.join(" or ")}`;
+  return `${key} ${effectHere} on this node: set it on the nodes with the role ${readers.roles.join(" or ")}`;
 }
 
 /**
@@ -32,13 +32,14 @@ export function settingsAgainstStored(
 ): string[] {
   const { nodeId, roles, given } = node;
   const own = new Map(acceptable(layers.own));
-  const stored = new Map([...acceptable(layers.clusterDefault, "cluster-wide"), ...own]);
-  for (const key of splitList(given.get(IGNORE) ?? "")) stored.delete(key);
+  const storedValues = new Map([...acceptable(layers.clusterDefault, "cluster-wide"), ...own]);
+  // The node's configuration can list keys whose stored values it ignores.
+  for (const key of splitList(given.get(IGNORE) ?? "")) storedValues.delete(key);
   const warnings = [...own.keys()].flatMap((key) => {
     const warning = otherRolesWarning(key, roles);
     return warning === undefined ? [] : `the dynamic configuration of node ${nodeId}: ${warning}`;
   });
-  for (const [key, value] of stored) {
+  for (const [key, value] of storedValues) {
     const overridden = isRead(key, roles) ? overriddenBy(key, value, given) : undefined;
     if (overridden === undefined) continue;
     const [scope, resource] = own.has(key) ? [`node ${nodeId}`, nodeId] : ["the whole cluster", "all"];

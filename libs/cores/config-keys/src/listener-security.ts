@@ -19,7 +19,7 @@ export interface ListenerSecurity {
 }
 
 /** Keys that a listener has only for each mechanism. Source: JaasContext.loadServerContext, SaslChannelBuilder. */
-const ofMechanism: ReadonlySet<string> = new Set(["sasl.jaas.config", "sasl.server.callback.handler.class"]);
+const PER_MECHANISM_KEYS: ReadonlySet<string> = new Set(["sasl.jaas.config", "sasl.server.callback.handler.class"]);
 
 /** The security settings of a listener. Source: ListenerName, ChannelBuilders. */
 export function listenerSecurity(config: Pick<Config, "text" | "isSet">, listenerName: string): ListenerSecurity {
@@ -34,11 +34,11 @@ export function listenerSecurity(config: Pick<Config, "text" | "isSet">, listene
     isEncrypted: protocol.endsWith("SSL"),
     hasLogins: protocol.startsWith("SASL"),
     read(key: string, mechanism?: string) {
-      const own = mechanism === undefined ? [] : [`${prefix}${mechanism.toLowerCase()}.${key}`];
-      if (!ofMechanism.has(key)) own.push(prefix + key);
-      const found = own.find((name) => config.isSet(name));
+      const listenerKeys = mechanism === undefined ? [] : [`${prefix}${mechanism.toLowerCase()}.${key}`];
+      if (!PER_MECHANISM_KEYS.has(key)) listenerKeys.push(prefix + key);
+      const found = listenerKeys.find((name) => config.isSet(name));
       if (found !== undefined) return config.text(found);
-      if (ofMechanism.has(key)) return undefined;
+      if (PER_MECHANISM_KEYS.has(key)) return undefined;
       // SASL already authenticates the users, so Kafka asks for certificates only if the listener's own key says so.
       if (key === "ssl.client.auth" && protocol === "SASL_SSL") return "none";
       return config.isSet(key) ? config.text(key) : config.text(key) || undefined;

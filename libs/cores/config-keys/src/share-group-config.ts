@@ -31,7 +31,7 @@ const DELIVERY_COUNT_MAX = 32_767;
 const RECORD_LOCKS_MAX = 10_000;
 
 /** A cache. Metadata images share a group's values until they change, and a node's defaults are read-only. */
-const known = new WeakMap<object, WeakMap<Values, ShareGroupConfig>>();
+const cache = new WeakMap<object, WeakMap<Values, ShareGroupConfig>>();
 
 /**
  * Returns a share group's settings. It is cheap enough for each request, because the result is cached until the group's
@@ -43,10 +43,10 @@ export function shareGroupConfigOf(
   groupId: string,
 ): ShareGroupConfig {
   const values = image.configs(GROUP_RESOURCE, groupId);
-  let ofNode = known.get(config);
+  let ofNode = cache.get(config);
   if (ofNode === undefined) {
     ofNode = new WeakMap();
-    known.set(config, ofNode);
+    cache.set(config, ofNode);
   }
   let settings = ofNode.get(values);
   if (settings === undefined) {

@@ -1,3 +1,7 @@
+/**
+ * The types that all decisions of the controller share. A decision is a function from the metadata image and a request to
+ * metadata records and a reply. It changes nothing itself: the controller appends the records to the metadata log.
+ */
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
 import type { MetadataRecord } from "@moldau/metadata";
 

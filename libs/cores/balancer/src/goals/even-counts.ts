@@ -1,4 +1,9 @@
-// Evens out the numbers of replicas: those of each topic, and the totals.
+/**
+ * The balancer's goal that evens out the numbers of replicas on the brokers: first those of each topic, and then the totals. A
+ * *band* is the range of counts around the mean that needs no move. A *slot* is a partition in the plan (`Layout`), and a
+ * *route* is a pair of brokers, `from` and `to`. The functions are generators, so that the controller can pause a long plan at
+ * each `yield`.
+ */
 import type { Steps } from "@moldau/base";
 import { obstacle } from "@moldau/problems";
 import { best, stepsFor } from "../choose";
@@ -36,7 +41,10 @@ export function* evenTopics(layout: Layout): Steps<void> {
   }
 }
 
-/** A final plan tolerates a difference of one replica only. */
+/**
+ * Evens out the total numbers of replicas. A final plan, which describes the end state instead of the next few moves,
+ * tolerates a difference of one replica only.
+ */
 export function* evenTotals(layout: Layout): Steps<void> {
   const mean = meanOf(layout, countOf);
   const band = layout.isFinal ? { low: mean, high: mean } : bandAround(mean);
@@ -51,13 +59,18 @@ export function* evenTotals(layout: Layout): Steps<void> {
   }
 }
 
+/**
+ * Moves one replica along the route, and returns whether it has found one. It prefers a partition whose topic is the most
+ * uneven between the two brokers, then one with suitable traffic, and then a small one (in a final plan, one that evens out
+ * the bytes).
+ */
 function* moveOne(layout: Layout, route: Route, slotsOf: (broker: Broker) => Set<Slot>, scope: string): Steps<boolean> {
   const { from, to } = route;
   const candidates: { slot: Slot; surplus: number }[] = [];
   const slots = slotsOf(from);
-  let left = slots.size;
+  let unvisited = slots.size;
   for (const slot of slots) {
-    if (left-- === 0) break;
+    if (unvisited-- === 0) break;
     yield;
     // The next search continues where this one ends, instead of passing the same unsuitable partitions again.
     slots.delete(slot);

@@ -1,3 +1,8 @@
+/**
+ * Runs the balancer's goals that even out load. Uneven traffic is acted on only after it has lasted: a plan returns the goals
+ * that are `uneven`, and the controller passes them back as `evening` after a settling time. Until then, the plan only notes
+ * an obstacle, which is a message for the operator.
+ */
 import type { Steps } from "@moldau/base";
 import { obstacle } from "@moldau/problems";
 import { best } from "../choose";

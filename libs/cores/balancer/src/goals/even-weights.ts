@@ -1,4 +1,9 @@
-// Evens out a quantity that differs from partition to partition, such as traffic or size.
+/**
+ * Evens out a quantity that differs from partition to partition, such as traffic or size. A partition has a *weight*, and a
+ * broker's *load* is the sum of its weights. To shrink the *gap* between the loads of two brokers, one partition moves, or a
+ * heavy one is swapped for a light one. A *slot* is a partition in the plan (`Layout`), and a *route* is a pair of brokers,
+ * `from` and `to`.
+ */
 import type { Steps } from "@moldau/base";
 import { best } from "../choose";
 import type { TrafficGoal } from "../cluster";
@@ -68,17 +73,18 @@ function* bestExchange(layout: Layout, measure: Measure, route: Route, gap: numb
   const { goal, weightOf, loadOf, noise } = measure;
   const { from, to } = route;
   const copies = goal !== "leaders";
-  const least = (WEIGHT_MIN * (noise > 0 ? loadOf(from) : gap)) / from.slots.size;
-  const most = gap - noise * loadOf(from);
-  if (most <= least) return undefined;
+  const shiftMin = (WEIGHT_MIN * (noise > 0 ? loadOf(from) : gap)) / from.slots.size;
+  const shiftMax = gap - noise * loadOf(from);
+  if (shiftMax <= shiftMin) return undefined;
   const rankOf = ({ heavy, light }: Exchange) => {
     const shifted = weightOf(heavy) - (light ? weightOf(light) : 0);
-    if (shifted < least || shifted >= most) return undefined;
+    if (shifted < shiftMin || shifted >= shiftMax) return undefined;
     const cost = OVERHEAD_BYTES + (copies ? heavy.bytes + (light?.bytes ?? 0) : 0);
+    // The lowest rank wins. The product is proportional to the reduction of the sum of the squared loads.
     return [(-shifted * (gap - shifted)) / cost];
   };
   const heavy = yield* candidatesFor(layout, goal, route, (slot) =>
-    weightOf(slot) < least ? undefined : -weightOf(slot),
+    weightOf(slot) < shiftMin ? undefined : -weightOf(slot),
   );
   if (heavy.length === 0) return undefined;
   if (!copies || keepsTotalsEven(layout, route)) {

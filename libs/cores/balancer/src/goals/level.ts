@@ -1,4 +1,8 @@
-// The search that all balancing goals share.
+/**
+ * The search that all balancing goals share. A goal defines each broker's load, and how to transfer some of it along a *route*
+ * from one broker to another. A *slot* is a partition in the plan. The search is a generator, so that the controller can pause
+ * it at each `yield`.
+ */
 import type { Steps } from "@moldau/base";
 import type { BalancerGoal } from "@moldau/extensions";
 import { stepsFor } from "../choose";
@@ -31,9 +35,10 @@ export const CANDIDATES_MAX = 64;
  */
 export function* level(layout: Layout, leveling: Leveling): Steps<boolean> {
   const { goal, band, gapMax, loadOf } = leveling;
-  const exhausted = new Map(layout.targets.map((broker) => [broker, new Set<Broker>()]));
+  // This has, for each broker, the targets to which it has nothing to transfer. A broker that receives load starts afresh.
+  const triedTargets = new Map(layout.targets.map((broker) => [broker, new Set<Broker>()]));
   const copies = goal !== "leaders";
-  let isActive = false;
+  let hasMoved = false;
   search: for (;;) {
     if (layout.isFull(goal)) return true;
     const byLoad = layout.targets.toSorted((a, b) => loadOf(b) - loadOf(a) || b.slots.size - a.slots.size);
@@ -44,22 +49,22 @@ export function* level(layout: Layout, leveling: Leveling): Steps<boolean> {
         const gap = loadOf(from) - loadOf(to);
         if (gap <= gapMax || (loadOf(from) <= band.high && loadOf(to) >= band.low)) break;
         yield;
-        if (exhausted.get(from)!.has(to)) continue;
+        if (triedTargets.get(from)!.has(to)) continue;
         // The next best target would have to pass the load on later.
         if (copies && layout.isBusy(to, goal)) return true;
         if (yield* leveling.transfer({ from, to }, gap)) {
-          isActive = true;
-          exhausted.get(to)!.clear();
+          hasMoved = true;
+          triedTargets.get(to)!.clear();
           continue search;
         }
-        exhausted.get(from)!.add(to);
+        triedTargets.get(from)!.add(to);
         if (copies && (yield* isRackClosed(layout, leveling.slotsOf(from), { from, to }))) {
           const rack = layout.domains.rackOf(to.id);
-          for (const other of byLoad) if (layout.domains.rackOf(other.id) === rack) exhausted.get(from)!.add(other);
+          for (const other of byLoad) if (layout.domains.rackOf(other.id) === rack) triedTargets.get(from)!.add(other);
         }
       }
     }
-    return isActive;
+    return hasMoved;
   }
 }
 

@@ -20,15 +20,19 @@ export function* relieveDisks(layout: Layout): Steps<void> {
   for (const { broker, directory } of full) yield* relieve(layout, broker, directory);
 }
 
+/**
+ * Moves replicas off one directory until it reaches `USAGE_TARGET`. Another disk of the same broker is preferred to another
+ * broker. It stops at a limit of concurrent moves, and a later plan continues.
+ */
 function* relieve(layout: Layout, from: Broker, directory: DirectoryState): Steps<void> {
   const { disks } = layout;
   const reason = `${directory.path} of broker ${from.id} is ${percent(usageOf(directory))} full`;
   const purpose = { goal: "disk", reason } as const;
-  const others = from.state.directories!.filter(({ volume }) => volume !== directory.volume);
+  const otherDisks = from.state.directories!.filter(({ volume }) => volume !== directory.volume);
   for (const slot of yield* candidatesOn(layout, from, directory)) {
     yield;
     if (disks.finalUsage(directory) <= USAGE_TARGET || layout.isFull("disk")) return;
-    const local = slot.state.hasFailedLocally ? undefined : disks.emptiest(others, slot.bytes);
+    const local = slot.state.hasFailedLocally ? undefined : disks.emptiest(otherDisks, slot.bytes);
     if (local !== undefined && disks.peakUsage(local, slot.bytes) <= USAGE_TARGET) {
       if (layout.isBusy(from, "disk")) return;
       layout.moveLocally(

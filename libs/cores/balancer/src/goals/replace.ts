@@ -1,4 +1,9 @@
-// Repairs and drains: both replace the replicas that cannot stay where they are.
+/**
+ * The balancer's two urgent goals, which replace replicas that cannot stay where they are. A *repair* replaces a replica on a
+ * lost broker or disk, and a *drain* one on a broker that is being decommissioned. A *slot* is a partition in the plan. What
+ * prevents a move is noted as an *obstacle*, for the operator. A move is *deferred* to a later plan if its best target is busy
+ * with other copies.
+ */
 import type { NodeId, Steps } from "@moldau/base";
 import type { BalancerGoal } from "@moldau/extensions";
 import { obstacle } from "@moldau/problems";
@@ -111,6 +116,7 @@ export function targetFor(
     const hasCopy = slot.state.removing.includes(id) && slot.state.isr.includes(id);
     const usage = hasCopy ? 0 : layout.usageWith(slot, broker);
     if (usage > USAGE_MAX) return undefined;
+    // The lowest rank wins, and earlier elements take precedence.
     return [
       layout.domains.overlap(id, kept),
       Number(!isRunning(state)),

@@ -4,24 +4,28 @@ import { DEFERRED_MAX, stepsFor } from "../choose";
 import { percent, USAGE_TARGET } from "../disks";
 import type { Layout, Slot } from "../layout";
 
-/** Separates replicas that share a rack or a machine, as far as the brokers allow. */
+/**
+ * Separates replicas of a partition (a slot) that share a rack or a machine, as far as the brokers allow. It first checks
+ * whether any safer move exists, and then chooses one among the brokers with disk space. A partition that has recently moved
+ * is resting, and waits.
+ */
 export function* spreadReplicas(layout: Layout): Steps<void> {
   const { domains, targets } = layout;
   const ids = targets.map(({ id }) => id);
   const loadOf = (id: number) => layout.broker(id).slots.size;
   // With fewer racks than replicas, every partition shares one. This saves a search for each of them.
-  const optimal = new Set<string>();
+  const patternsWithoutSaferMove = new Set<string>();
   let deferred = 0;
   for (const slot of layout.slots) {
     yield;
     while (slot.replicas.some((id) => domains.overlap(id, slot.replicas) > 0) && layout.isMovable(slot)) {
       if (layout.isFull("spread") || deferred > DEFERRED_MAX) return;
       const pattern = patternOf(layout, slot);
-      if (optimal.has(pattern)) break;
+      if (patternsWithoutSaferMove.has(pattern)) break;
       yield* stepsFor(3 * ids.length * slot.replicas.length);
       const ideal = domains.saferMove(slot.replicas, ids);
       if (ideal === undefined) {
-        optimal.add(pattern);
+        patternsWithoutSaferMove.add(pattern);
         break;
       }
       if (slot.state.resting?.replicas) {
@@ -29,8 +33,8 @@ export function* spreadReplicas(layout: Layout): Steps<void> {
         break;
       }
       const from = layout.broker(ideal.from);
-      const roomy = targets.filter((to) => layout.hasRoom(slot, { from, to })).map(({ id }) => id);
-      const move = domains.saferMove(slot.replicas, roomy, loadOf);
+      const idsWithSpace = targets.filter((to) => layout.hasRoom(slot, { from, to })).map(({ id }) => id);
+      const move = domains.saferMove(slot.replicas, idsWithSpace, loadOf);
       if (move === undefined) {
         layout.note(obstacle("spread-lacks-space", { goal: "spread", limit: percent(USAGE_TARGET) }), slot);
         break;
@@ -40,7 +44,7 @@ export function* spreadReplicas(layout: Layout): Steps<void> {
         deferred++;
         break;
       }
-      layout.replace(slot, route, { goal: "spread", reason: domains.violation(slot.replicas, roomy)! });
+      layout.replace(slot, route, { goal: "spread", reason: domains.violation(slot.replicas, idsWithSpace)! });
     }
   }
 }

@@ -27,19 +27,19 @@ export function brokerProblem(
   { all, isForAll, config }: { all: Values; isForAll: boolean; config: Pick<Config, "text"> },
 ): string | undefined {
   const keys = [...changed.keys()];
-  const fixed = keys.filter((key) => modeOf(key) === "read-only");
-  if (fixed.length > 0) return `Cannot update these configs dynamically: ${listOf(fixed)}`;
-  const bare = keys.filter(needsListenerPrefix);
-  if (bare.length > 0) {
-    return `These security configs can be dynamically updated only per-listener using the listener prefix: ${listOf(bare)}`;
+  const readOnlyKeys = keys.filter((key) => modeOf(key) === "read-only");
+  if (readOnlyKeys.length > 0) return `Cannot update these configs dynamically: ${listOf(readOnlyKeys)}`;
+  const unprefixedKeys = keys.filter(needsListenerPrefix);
+  if (unprefixedKeys.length > 0) {
+    return `These security configs can be dynamically updated only per-listener using the listener prefix: ${listOf(unprefixedKeys)}`;
   }
   for (const [key, value] of changed) {
     const wrong = valueProblem(withoutListener(key) ?? key, value);
     if (wrong !== undefined) return wrong;
   }
-  const single = isForAll ? keys.filter(isPerBroker) : [];
-  if (single.length > 0) {
-    return `Cannot update these configs at default cluster level, broker id must be specified: ${listOf(single)}`;
+  const perBrokerKeys = isForAll ? keys.filter(isPerBroker) : [];
+  if (perBrokerKeys.length > 0) {
+    return `Cannot update these configs at default cluster level, broker id must be specified: ${listOf(perBrokerKeys)}`;
   }
   return listenersContradiction(all, config);
 }

@@ -20,11 +20,14 @@ export function ineffectiveKey(key: string): string | undefined {
 }
 
 function whyIneffective(key: string): string | undefined {
-  const atStart = "it is read only at startup; set it in the node's configuration and restart the node";
-  if (isOfAuthorizer(key) || /^config\.providers(\.|$)/.test(key)) return atStart;
+  const readOnlyAtStartup = "it is read only at startup; set it in the node's configuration and restart the node";
+  if (isOfAuthorizer(key) || /^config\.providers(\.|$)/.test(key)) return readOnlyAtStartup;
+  // For a key such as listener.name.external.ssl.protocol, `base` is the part after the listener. It is undefined for other
+  // keys.
   const base = withoutListener(key);
   const definition = brokerDefinitionOf(key) ?? brokerConfigDefinitions.get(base ?? "");
   if (definition === undefined) return /^(listener|ssl|sasl)\./.test(key) ? "there is no such key" : undefined;
+  // An inert key is documented to have no effect, and is accepted for compatibility.
   if (definition.inert !== undefined) return undefined;
   const { listener, mechanism } = listenerKeyOf(key) ?? {};
   if (definition.name === JAAS && !mechanisms.includes(mechanism ?? "")) {
@@ -32,7 +35,7 @@ function whyIneffective(key: string): string | undefined {
   }
   if (base === undefined) return undefined;
   if (listener === undefined) return `all listeners share ${base}`;
-  if (definition.mode === "read-only") return atStart;
+  if (definition.mode === "read-only") return readOnlyAtStartup;
   if (listener !== listener.toLowerCase()) return "write the listener's name in lower case";
   return mechanism !== undefined && definition.name !== JAAS ? "all mechanisms of a listener share it" : undefined;
 }

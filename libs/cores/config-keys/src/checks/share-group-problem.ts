@@ -22,8 +22,9 @@ const bounds: readonly GroupBounds[] = [
 ];
 
 /**
- * Why a group's share keys are out of bounds or contradict each other; undefined if they may be set. Only changed keys
- * are judged, since earlier releases accepted any value. Source: GroupConfig.validateValues.
+ * Returns why a group's share keys are out of bounds or contradict each other, or undefined if they may be set. Bounds apply
+ * only to changed keys, because a group may still have values that an earlier release accepted without checks. Source:
+ * GroupConfig.validateValues.
  */
 export function shareGroupProblem(
   { values, changed }: { values: Values; changed: Values },
@@ -37,14 +38,15 @@ export function shareGroupProblem(
   if ((changed.has(heartbeat) || changed.has(session)) && inForce(session) <= inForce(heartbeat)) {
     return `${session} must be greater than ${heartbeat}`;
   }
-  const first = "moldau.share.retry.backoff.ms";
-  const longest = "moldau.share.retry.backoff.max.ms";
+  const backoffKey = "moldau.share.retry.backoff.ms";
+  const backoffMaxKey = "moldau.share.retry.backoff.max.ms";
   const pauseMs = (key: string): number => Number(values.get(key) ?? groupConfigDefinitions.get(key)!.default);
-  if (pauseMs(first) > pauseMs(longest)) return `${first} must not be greater than ${longest} (${pauseMs(longest)})`;
-  const limit = "share.delivery.count.limit";
-  const single = "moldau.share.single.attempt";
-  if (changed.has(limit) && !changed.has(single) && isTrue(values.get(single))) {
-    return `${limit} has no effect while ${single} is true; set that to false too`;
+  if (pauseMs(backoffKey) > pauseMs(backoffMaxKey))
+    return `${backoffKey} must not be greater than ${backoffMaxKey} (${pauseMs(backoffMaxKey)})`;
+  const limitKey = "share.delivery.count.limit";
+  const singleAttemptKey = "moldau.share.single.attempt";
+  if (changed.has(limitKey) && !changed.has(singleAttemptKey) && isTrue(values.get(singleAttemptKey))) {
+    return `${limitKey} has no effect while ${singleAttemptKey} is true; set that to false too`;
   }
   const topicKey = "errors.deadletterqueue.topic.name";
   if (changed.get(topicKey)?.trim().startsWith("__")) return `${topicKey}: DLQ topic name must not start with '__'`;

@@ -6,6 +6,9 @@ type Values = ReadonlyMap<string, string>;
 
 const SYSTEM = "remote.log.storage.system.enable";
 const ENABLE = "remote.storage.enable";
+/** These are the special values of retention.* and of local.retention.*. */
+const UNLIMITED = -1;
+const SAME_AS_TOTAL = -2;
 
 const isOn = (values: Values | undefined, key: string) => isTrue(values?.get(key));
 
@@ -63,9 +66,9 @@ function limitsProblem(
   const totalKey = `retention.${unit}`;
   const localKey = `local.retention.${unit}`;
   const lagKey = `remote.copy.lag.${unit}`;
-  const total = Number(inForce(totalKey) ?? -1);
-  const given = Number(inForce(localKey) ?? -2);
-  const local = given === -2 ? total : given;
+  const total = Number(inForce(totalKey) ?? UNLIMITED);
+  const given = Number(inForce(localKey) ?? SAME_AS_TOTAL);
+  const local = given === SAME_AS_TOTAL ? total : given;
   const lag = Number(inForce(lagKey) ?? 0);
   if (total >= 0 && (local < 0 || local > total)) {
     return `Invalid value ${local} for configuration ${localKey}: Value must not be ${local < 0 ? "-1" : `more than ${totalKey}`}, because ${totalKey} is ${total}`;

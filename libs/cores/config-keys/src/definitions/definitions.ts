@@ -1,3 +1,7 @@
+/**
+ * All configuration keys of topics, nodes, groups and client metrics, and the validation of single values. The keys are
+ * declared by subject in the neighboring files, as objects that are named `…Rows`.
+ */
 import type { KeyName } from "@moldau/base";
 import { accessRows } from "./access-definitions";
 import { absentBrokerRows, absentGroupRows } from "./absent-feature-definitions";

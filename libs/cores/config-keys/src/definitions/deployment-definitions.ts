@@ -1,21 +1,21 @@
 import { type KeyDeclarations, splitList } from "./definition";
 
-function advertiseMap(value: string): string | undefined {
+function advertiseMapProblem(value: string): string | undefined {
   const wrong = splitList(value).find((item) => !/^[\w.-]+:(ports|sni)$/.test(item));
   return wrong === undefined ? undefined : `"${wrong}" is not LISTENER:ports or LISTENER:sni`;
 }
 
-function poolName(value: string): string | undefined {
+function poolNameProblem(value: string): string | undefined {
   return /^[\w-]{0,63}$/.test(value) ? undefined : "use at most 63 letters, digits, hyphens and underscores";
 }
 
-function hostPattern(value: string): string | undefined {
+function hostPatternProblem(value: string): string | undefined {
   return /^[a-z0-9.-]*\{id\}[a-z0-9.-]*$/i.test(value.replace("{host}", "host"))
     ? undefined
     : `"${value}" is not a host name with one {id} in it, e.g. kafka-{id}.example.org`;
 }
 
-function passwordsByName(value: string): string | undefined {
+function initialUsersProblem(value: string): string | undefined {
   const problem = 'expected a JSON object such as {"alice":"secret"}';
   try {
     const isValid = ([name, password]: [string, unknown]) =>
@@ -58,7 +58,7 @@ export const deploymentRows = {
     type: "password",
     documentation:
       "The initial users of a new cluster, as a JSON object of names and passwords. Ignored once the cluster exists.",
-    check: passwordsByName,
+    check: initialUsersProblem,
   },
   "moldau.controller.initial.users.dir": {
     type: "string",
@@ -73,21 +73,21 @@ export const deploymentRows = {
     documentation:
       "Advertising modes of a gateway's additional listeners under moldau.advertise=ports or sni, e.g. EXTERNAL:sni. " +
       "moldau.advertise applies to the first listener.",
-    check: advertiseMap,
+    check: advertiseMapProblem,
   },
   "moldau.advertise.sni.host": {
     type: "string",
     default: "node-{id}.{host}",
     documentation:
       "Host name of a node under moldau.advertise=sni: {id} is its id, {host} the listener's advertised host.",
-    check: hostPattern,
+    check: hostPatternProblem,
   },
   "moldau.gateway.pool": {
     type: "string",
     default: "",
     documentation:
       "Standalone gateways with the same pool send clients only to each other. Those without a name form the default pool.",
-    check: poolName,
+    check: poolNameProblem,
   },
   "moldau.gateway.balance.enable": {
     type: "boolean",

@@ -29,15 +29,17 @@ export function* createAclsInSteps(
   newUuid: NewUuid,
   requestingTenant?: string,
 ): Steps<Decision<ApiError[]>> {
+  // `takeRoom` counts one more ACL against the tenant's limit, and returns an error if that is exceeded. `tooOld` is an error
+  // while the cluster's feature level lacks ACLs.
   const takeRoom = roomFor("acls", image, requestingTenant);
   const tooOld = securityTooOld(image);
-  const asked = new Set(creations.map(aclContentKey));
+  const requestedKeys = new Set(creations.map(aclContentKey));
   const existing = new Set<string>();
   let compared = 0;
   for (const acl of image.acls.values()) {
     if (++compared % ACLS_PER_STEP === 0) yield;
     const key = aclContentKey(acl);
-    if (asked.has(key)) existing.add(key);
+    if (requestedKeys.has(key)) existing.add(key);
   }
   const written = new WrittenRecords();
   const create = (acl: AclBinding): ApiError | undefined => {
@@ -80,14 +82,14 @@ export function* deleteAclsInSteps(
     }
     const acls: AclEntry[] = [];
     let compared = 0;
-    let more = 0;
+    let newlyDeleted = 0;
     for (const acl of image.acls.values()) {
       if (++compared % ACLS_PER_STEP === 0) yield;
       if (!matchesFilter(filter, acl)) continue;
       acls.push(acl);
-      if (!deleted.has(acl)) more++;
+      if (!deleted.has(acl)) newlyDeleted++;
     }
-    if (deleted.size + more > RECORDS_PER_REQUEST_MAX || listed + acls.length > LISTED_MAX) {
+    if (deleted.size + newlyDeleted > RECORDS_PER_REQUEST_MAX || listed + acls.length > LISTED_MAX) {
       const message = `Cannot remove more than ${RECORDS_PER_REQUEST_MAX} acls in a single delete operation.`;
       reply.push({ acls: [], ...tooMany(message) });
       continue;

@@ -44,6 +44,7 @@ export function* alterScramCredentialsInSteps(
   const isNew = (user: string) =>
     !image.scramCredentials.has(user) && !storedDocuments.tenantMembers.member.read(image, USER_TYPE + user);
   const tooOld = securityTooOld(image);
+  // Each user has an error, or a function that builds its record. The function runs later, because it computes hashes.
   const changes = new Map<string, (() => MetadataRecord) | ApiError>();
   const plan = (name: string, problem: ApiError | undefined, change: () => MetadataRecord) =>
     changes.set(name, changes.has(name) ? twice : (tooOld ?? problem ?? change));
@@ -69,9 +70,13 @@ export function* alterScramCredentialsInSteps(
   const reply: AlteredUser[] = [];
   for (const [user, change] of changes) {
     yield;
-    const tooMany = typeof change === "function" && isNew(user) ? takeRoom() : undefined;
-    const error = typeof change === "function" ? (tooMany ?? add(written, change)) : change;
-    reply.push({ user, ...(error ?? noError) });
+    if (typeof change !== "function") {
+      reply.push({ user, ...change });
+      continue;
+    }
+    // A new user counts against the tenant's limit.
+    const overLimit = isNew(user) ? takeRoom() : undefined;
+    reply.push({ user, ...(overLimit ?? add(written, change) ?? noError) });
   }
   return { records: written.all, reply };
 }

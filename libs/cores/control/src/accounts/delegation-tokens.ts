@@ -41,7 +41,7 @@ const TOKENS_PER_REQUESTER_MAX = 10_000;
 /** Source: KafkaPrincipal.USER_TYPE. */
 const USER = /^User:/;
 
-const refused = (errorCode: KafkaErrorCode): Decision<TokenAnswer> => ({ records: [], reply: { errorCode } });
+const rejected = (errorCode: KafkaErrorCode): Decision<TokenAnswer> => ({ records: [], reply: { errorCode } });
 
 /**
  * Creates a token. Whether the requester may have one for this owner was checked before. Source: CreateDelegationToken 0–3,
@@ -53,18 +53,18 @@ export function createDelegationToken(
   { maxLifetimeMs, ...asked }: NewToken,
   nowMs: number,
 ): Decision<TokenAnswer> {
-  if (!asked.renewers.every((each) => USER.test(each))) return refused(KafkaError.INVALID_PRINCIPAL_TYPE);
-  if (settings === undefined) return refused(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
+  if (!asked.renewers.every((each) => USER.test(each))) return rejected(KafkaError.INVALID_PRINCIPAL_TYPE);
+  if (settings === undefined) return rejected(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
   const tooOld = securityTooOld(image);
-  if (tooOld !== undefined) return refused(tooOld.errorCode);
+  if (tooOld !== undefined) return rejected(tooOld.errorCode);
   let existing = 0;
   for (const { requester } of image.delegationTokens.values()) if (requester === asked.requester) existing++;
-  if (existing >= TOKENS_PER_REQUESTER_MAX) return refused(KafkaError.POLICY_VIOLATION);
+  if (existing >= TOKENS_PER_REQUESTER_MAX) return rejected(KafkaError.POLICY_VIOLATION);
   const noRoom = roomOfUsers("tokens", image, tenantOf(image, asked.requester)?.name)();
-  if (noRoom !== undefined) return refused(noRoom.errorCode);
+  if (noRoom !== undefined) return rejected(noRoom.errorCode);
   const lifetimeMs = maxLifetimeMs > 0 ? Math.min(maxLifetimeMs, settings.maxLifetimeMs) : settings.maxLifetimeMs;
-  const maxTimestamp = after(nowMs, lifetimeMs);
-  const expirationTimestamp = Math.min(maxTimestamp, after(nowMs, settings.expiryTimeMs));
+  const maxTimestamp = addCapped(nowMs, lifetimeMs);
+  const expirationTimestamp = Math.min(maxTimestamp, addCapped(nowMs, settings.expiryTimeMs));
   return write({ ...asked, issueTimestamp: nowMs, maxTimestamp, expirationTimestamp });
 }
 
@@ -75,12 +75,12 @@ export function renewDelegationToken(
   change: TokenChange,
   nowMs: number,
 ): Decision<TokenAnswer> {
-  if (settings === undefined) return refused(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
+  if (settings === undefined) return rejected(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
   const token = tokenToChange(image, change);
-  if (typeof token === "number") return refused(token);
-  if (isExpired(token, nowMs)) return refused(KafkaError.DELEGATION_TOKEN_EXPIRED);
+  if (typeof token === "number") return rejected(token);
+  if (isExpired(token, nowMs)) return rejected(KafkaError.DELEGATION_TOKEN_EXPIRED);
   const periodMs = change.periodMs > 0 ? Math.min(change.periodMs, settings.expiryTimeMs) : settings.expiryTimeMs;
-  return write({ ...token, expirationTimestamp: Math.min(token.maxTimestamp, after(nowMs, periodMs)) });
+  return write({ ...token, expirationTimestamp: Math.min(token.maxTimestamp, addCapped(nowMs, periodMs)) });
 }
 
 /** Lets a token expire after a period, or removes it at once if that is negative. Source: ExpireDelegationToken 0–2. */
@@ -90,15 +90,15 @@ export function expireDelegationToken(
   change: TokenChange,
   nowMs: number,
 ): Decision<TokenAnswer> {
-  if (settings === undefined) return refused(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
+  if (settings === undefined) return rejected(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
   const token = tokenToChange(image, change);
-  if (typeof token === "number") return refused(token);
+  if (typeof token === "number") return rejected(token);
   if (change.periodMs < 0) {
     const reply = { errorCode: KafkaError.NONE, token: { ...token, expirationTimestamp: nowMs } };
     return { records: [record("RemoveDelegationTokenRecord", { tokenId: token.tokenId })], reply };
   }
-  if (isExpired(token, nowMs)) return refused(KafkaError.DELEGATION_TOKEN_EXPIRED);
-  return write({ ...token, expirationTimestamp: Math.min(token.maxTimestamp, after(nowMs, change.periodMs)) });
+  if (isExpired(token, nowMs)) return rejected(KafkaError.DELEGATION_TOKEN_EXPIRED);
+  return write({ ...token, expirationTimestamp: Math.min(token.maxTimestamp, addCapped(nowMs, change.periodMs)) });
 }
 
 /** The records that remove expired tokens, at most `max`. */
@@ -130,10 +130,10 @@ function write(token: DelegationTokenImage): Decision<TokenAnswer> {
   const error = written.add([record("DelegationTokenRecord", token)]);
   return error === undefined
     ? { records: written.all, reply: { errorCode: KafkaError.NONE, token } }
-    : refused(error.errorCode);
+    : rejected(error.errorCode);
 }
 
 /** Adds a period to a time. The sum is capped, because a period may be as long as Long.MAX_VALUE. */
-function after(nowMs: number, periodMs: number): number {
+function addCapped(nowMs: number, periodMs: number): number {
   return Math.min(Number.MAX_SAFE_INTEGER, nowMs + periodMs);
 }

@@ -61,14 +61,14 @@ export class BalancerMemory {
   readonly load = new ClusterLoad();
   private readonly brokers = new Map<NodeId, { isUp: boolean; sinceMs: number; dirs: string; dirsSinceMs: number }>();
   /**
-   * The partitions that have recently moved, by kind of move. `inVain` has those whose move between local directories was
+   * The partitions that have recently moved, by kind of move. `cancelledLocally` has those whose move between local directories was
    * cancelled.
    */
   private readonly moved = {
     replicas: new Recent<void>(),
     leader: new Recent<void>(),
     byOperator: new Recent<void>(),
-    inVain: new Recent<void>(),
+    cancelledLocally: new Recent<void>(),
   };
   private readonly departures = new Recent<Departure>();
   private readonly unevenSinceMs = new Map<TrafficGoal, number>();
@@ -108,7 +108,7 @@ export class BalancerMemory {
   }
 
   noteCancelled(move: OwnMove, nowMs: number): void {
-    if (move.local !== undefined) this.moved.inVain.set(partitionKey(move), undefined, nowMs);
+    if (move.local !== undefined) this.moved.cancelledLocally.set(partitionKey(move), undefined, nowMs);
   }
 
   /** Only balancing makes a partition rest. After a repair, the replacement of the broker needs the same partitions. */
@@ -146,6 +146,7 @@ export class BalancerMemory {
     }
     for (const recent of Object.values(this.moved)) this.expired += recent.expire(nowMs - restMs);
     this.expired += this.departures.expire(nowMs - DEPARTURE_MS);
+    // These goals have been uneven for long enough, so the planner may now even them out.
     const evening = [...this.unevenSinceMs].flatMap(([goal, sinceMs]) => (nowMs - sinceMs >= settleMs ? goal : []));
     const timers = {
       expectsBrokers: nowMs - this.startMs < repairAfterMs,
@@ -218,7 +219,7 @@ export class BalancerMemory {
           ownGoal: own && isOwnReassignment(own, each) ? own.goal : undefined,
           copiedBytes: copy?.bytes,
           localMove: copy?.local ?? own?.local,
-          hasFailedLocally: this.moved.inVain.entries.has(key),
+          hasFailedLocally: this.moved.cancelledLocally.entries.has(key),
           resting: this.restOf(key),
         };
       }

@@ -102,6 +102,10 @@ export class ClusterLoad {
     this.active.delete(load);
   }
 
+  /**
+   * Increments `version` if a broker's traffic or a disk's usage has drifted from the baseline, or if the set of brokers,
+   * disks or local copies has changed.
+   */
   private noteDrift(rates: ReadonlyMap<NodeId, number>, idleRate: number): void {
     const mean = [...rates.values()].reduce((sum, rate) => sum + rate, 0) / Math.max(1, this.directories.size);
     const figures = new Map<string, number>();

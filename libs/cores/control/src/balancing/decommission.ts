@@ -29,6 +29,8 @@ export function* decommissionBroker(
 ): Steps<Decision<DecommissionResult | ApiError>> {
   const reject = (...error: Parameters<typeof apiError>) => ({ records: [], reply: apiError(...error) });
   const node = image.brokers.get(brokerId);
+  // Siblings are the other brokers of the same service. Its first node has the lowest id. A cordoned broker gets no new
+  // replicas.
   const siblings = siblingBrokersOf(image, brokerId);
   const included = siblings.every((id) => id > brokerId) ? siblings : [];
   const ids = [brokerId, ...included];

@@ -1,4 +1,8 @@
-// Turns plans into metadata records. A move and the note that it is the balancer's are committed together.
+/**
+ * Turns the balancer's plans into metadata records. Each move is an ordinary reassignment, committed together with an
+ * `OwnMove`: a note in the metadata that marks it as the balancer's, so that a new controller can continue it. A *local* move
+ * copies a replica between two directories of one broker, and has only the note.
+ */
 import type { Plan } from "@moldau/balancer";
 import type { Steps } from "@moldau/base";
 import {
@@ -26,7 +30,10 @@ export interface MoveEvent {
   readonly cause?: string;
 }
 
-/** A controller of an earlier release leaves the note in place when an operator replaces the move, so the targets are compared. */
+/**
+ * Whether the partition's running reassignment is still this move. The note alone is no proof: a controller of an earlier
+ * release leaves it in place when an operator replaces the move.
+ */
 export function isOwnReassignment(move: OwnMove, partition: PartitionImage): boolean {
   return move.local === undefined && isReassigning(partition) && hasTargets(partition, move);
 }
@@ -61,7 +68,10 @@ export function* executePlan(
     const change = cancellationOf(now);
     // The reassignment has changed the order, and with it the preferred leader.
     const targetReplicas = change.targetReplicas.toSorted((a, b) => own.from.indexOf(a) - own.from.indexOf(b));
-    records.push(...changed(image, settings, own, { ...change, targetReplicas }), ownMoveRecord(key, null));
+    records.push(
+      ...partitionChangeRecords(image, settings, own, { ...change, targetReplicas }),
+      ownMoveRecord(key, null),
+    );
     reply.push({ move: own, event: "cancelled", cause: cancellation.reason });
   }
   for (const { places, ...planned } of plan.moves) {
@@ -73,7 +83,8 @@ export function* executePlan(
     const from = isReassigning(now) ? own!.from : planned.from;
     const move: OwnMove = { ...planned, from, topicId, local: isLocal ? places[0] : undefined };
     const election = move.goal === "leaders" ? "preferred" : "online";
-    if (!isLocal) records.push(...changed(image, settings, move, { election, ...reassignmentTo(now, move.to) }));
+    if (!isLocal)
+      records.push(...partitionChangeRecords(image, settings, move, { election, ...reassignmentTo(now, move.to) }));
     reply.push({ move, event: "started" });
     if (move.goal === "leaders") reply.push({ move, event: "finished" });
     else records.push(ownMoveRecord(key, move));
@@ -105,7 +116,7 @@ export function* concludeMoves(
     }
     reply.push({ move, event: "finished" });
     if (move.to[0] !== move.from[0] && partition!.leader >= 0 && mayLead(image, partition!, move.to[0]!)) {
-      records.push(...changed(image, settings, move, { election: "preferred" }));
+      records.push(...partitionChangeRecords(image, settings, move, { election: "preferred" }));
     }
   }
   return { records, reply };
@@ -130,7 +141,7 @@ function stateOf(
   return directories.some((each) => each.id === present && each.path === path) ? "finished" : "abandoned";
 }
 
-function changed(
+function partitionChangeRecords(
   image: MetadataImage,
   settings: Settings,
   move: OwnMove,

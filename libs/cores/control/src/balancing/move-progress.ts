@@ -20,7 +20,10 @@ export class MoveProgress {
     });
   }
 
-  /** Call this after each update of the load. */
+  /**
+   * Reports as `obstacles` the copies that have come no closer to their end for `patienceMs`. Call this after each update of
+   * the load.
+   */
   update(image: MetadataImage, { nowMs, patienceMs }: { nowMs: number; patienceMs: number }): void {
     const closest: typeof this.closest = new Map();
     const obstacles = new Map<string, BalancerObstacle>();
@@ -30,12 +33,13 @@ export class MoveProgress {
       if (!this.load.copies.has(key) || bytes === copiedBytes) continue;
       const known = this.closest.get(key);
       const leftBytes = bytes - copiedBytes;
-      const best =
+      const closestSoFar =
         known !== undefined && known.leftBytes <= leftBytes ? known : { leftBytes, copiedBytes, atMs: nowMs };
-      closest.set(key, best);
-      if (nowMs - best.atMs < patienceMs) continue;
+      closest.set(key, closestSoFar);
+      if (nowMs - closestSoFar.atMs < patienceMs) continue;
       // A copy that receives nothing while others make progress is only waiting for its turn.
-      const needsOperator = leftBytes > best.leftBytes && (copiedBytes > best.copiedBytes || !isAnyGaining);
+      const needsOperator =
+        leftBytes > closestSoFar.leftBytes && (copiedBytes > closestSoFar.copiedBytes || !isAnyGaining);
       const first = obstacle(needsOperator ? "copy-falling-behind" : "copy-paused", move);
       const shared = obstacles.get(first.goal + first.message) ?? first;
       obstacles.set(first.goal + first.message, shared);

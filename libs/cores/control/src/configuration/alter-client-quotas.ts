@@ -1,3 +1,8 @@
+/**
+ * Decides AlterClientQuotas requests. The users of a tenant can set quotas too. A tenant's quota *lifts* one of the cluster's
+ * administrators if it takes precedence, and allows more. A *strict* tenant may not do that, and its existing quotas are
+ * *withdrawn* when a new quota of the cluster would be lifted by them.
+ */
 import { atOnce, KafkaError, type Steps } from "@moldau/base";
 import {
   type MetadataImage,
@@ -70,8 +75,9 @@ export function* alterClientQuotasInSteps(
       reply.set(id, { entity: parts, ...error });
       continue;
     }
-    const types = entityProblem(entity, isHost);
-    const outcome = types instanceof Map ? changes(image, { entity, id, types, ops }, requester) : (types as ApiError);
+    const types = quotaKeysOrError(entity, isHost);
+    const outcome =
+      types instanceof Map ? recordsOrError(image, { entity, id, types, ops }, requester) : (types as ApiError);
     const isNew = Array.isArray(outcome) && outcome.length > 0 && !image.clientQuotas.has(id);
     const noRoom = isNew ? takeRoom() : undefined;
     const error = noRoom ?? (Array.isArray(outcome) ? written.add(outcome) : outcome);
@@ -101,7 +107,7 @@ function invalid(message: string): ApiError {
 }
 
 /** The quota keys that the entity may have, or an error if the entity is invalid. */
-function entityProblem(
+function quotaKeysOrError(
   entity: QuotaEntity,
   isHost: (name: string) => boolean,
 ): ReadonlyMap<string, QuotaValueType> | ApiError {
@@ -121,7 +127,7 @@ function entityProblem(
   return ip === null || isHost(ip) ? ipQuotaKeys : invalid(`${ip} is not a valid IP or resolvable host.`);
 }
 
-function changes(
+function recordsOrError(
   image: MetadataImage,
   asked: { entity: QuotaEntity; id: string; types: ReadonlyMap<string, QuotaValueType>; ops: Entry["ops"] },
   requester: QuotaRequester | undefined,

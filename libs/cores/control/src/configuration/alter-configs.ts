@@ -117,6 +117,10 @@ function nullValue(name: string): ApiError {
   return apiError(KafkaError.INVALID_REQUEST, `Null value not supported for : ${name}`);
 }
 
+/**
+ * Does what both APIs share. `next` computes a resource's complete new configuration from its current one. That is validated
+ * and checked against the topic policies, and its differences become records.
+ */
 function* alter<C>(
   image: MetadataImage,
   settings: ConfigSettings,
@@ -149,27 +153,27 @@ function* alter<C>(
 
   function* altered(resource: Resource<C>): Steps<AlteredResource> {
     const { resourceType, resourceName } = resource;
-    const answer = (error: ApiError) => ({ resourceType, resourceName, ...error });
+    const resultOf = (error: ApiError) => ({ resourceType, resourceName, ...error });
     if ((seen.get(`${resourceType}:${resourceName}`) ?? 0) > 1) {
-      return answer(apiError(KafkaError.INVALID_REQUEST, "Each resource must appear at most once."));
+      return resultOf(apiError(KafkaError.INVALID_REQUEST, "Each resource must appear at most once."));
     }
     const problem = request.refusalOf(resource) ?? resourceProblem(image, resourceType, resourceName);
-    if (problem !== undefined) return answer(problem);
+    if (problem !== undefined) return resultOf(problem);
     const current = image.configs(resourceType, resourceName);
     const wanted = next(resource, current);
-    if (!(wanted instanceof Map)) return answer(wanted as ApiError);
+    if (!(wanted instanceof Map)) return resultOf(wanted as ApiError);
     const values = wanted as ReadonlyMap<string, string>;
     const unsafe = elrEnabled(image) ? unsafeMinIsr(resource, current, values) : undefined;
-    if (unsafe !== undefined) return answer(apiError(KafkaError.INVALID_CONFIG, unsafe));
+    if (unsafe !== undefined) return resultOf(apiError(KafkaError.INVALID_CONFIG, unsafe));
     const invalid =
       settings.configRules.validate(resourceType, resourceName, values, current) ??
       (resourceType === ConfigResourceType.TOPIC
         ? (tieringUnavailable(image, values) ?? deduplicationUnavailable(image, values))
         : undefined);
-    if (invalid !== undefined) return answer(invalid);
+    if (invalid !== undefined) return resultOf(invalid);
     const violation =
       request.policies && policyViolation(yield* violationOf(request.policies, image, resource, values));
-    if (violation !== undefined) return answer(violation);
+    if (violation !== undefined) return resultOf(violation);
     const changes: MetadataRecord[] = [];
     for (const name of current.keys()) {
       if (!values.has(name)) changes.push(record("ConfigRecord", { resourceType, resourceName, name, value: null }));
@@ -179,7 +183,7 @@ function* alter<C>(
         changes.push(record("ConfigRecord", { resourceType, resourceName, name, value }));
       }
     }
-    return answer(written.add(changes) ?? noError);
+    return resultOf(written.add(changes) ?? noError);
   }
 }
 

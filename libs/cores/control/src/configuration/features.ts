@@ -66,8 +66,8 @@ const UpgradeType = { UPGRADE: 1, SAFE_DOWNGRADE: 2, UNSAFE_DOWNGRADE: 3 } as co
 
 /**
  * Finalizes feature levels, all or none: if one update is invalid, the whole request is rejected, as in Kafka since version 2.
- * metadata.version and the feature for users and ACLs cannot be lowered, since the log may contain records of the newer version. If the request enables or disables
- * ELRs, the same entry makes the changes that this requires.
+ * Some features cannot be lowered (see `downgradeObstacle`). If the request enables or disables eligible leader replicas
+ * (ELRs), the same entry makes the changes that this requires.
  * Source: UpdateFeatures 0–2, KIP-584, KIP-966, KIP-1022; FeatureControlManager.
  */
 export function* updateFeaturesInSteps(
@@ -104,38 +104,8 @@ export function* updateFeaturesInSteps(
       );
     }
     if (level > current && upgradeType !== UpgradeType.UPGRADE) return refuse("Can't downgrade to a newer version.");
-    if (level < current && feature === "metadata.version") {
-      return refuse(
-        upgradeType === UpgradeType.UNSAFE_DOWNGRADE
-          ? "Unsafe metadata downgrade is not supported in this version."
-          : "Refusing to perform the requested downgrade because it might delete metadata information.",
-      );
-    }
-    if (level < current && feature === SECURITY_FEATURE) {
-      return refuse("It cannot be lowered: the log may contain users and ACLs, which older releases cannot read.");
-    }
-    if (level < current && feature === TIERING_FEATURE) {
-      return refuse(
-        "It cannot be lowered: topics may have records in remote storage, which older releases cannot read.",
-      );
-    }
-    if (level < current && feature === MIRROR_FEATURE && firstOwnProducerId(image) > 0) {
-      return refuse("It cannot be lowered: topics may have been mirrored, which older releases do not support.");
-    }
-    if (level < current && feature === TENANT_FEATURE && tenantsOf(image).size > 0) {
-      return refuse("It cannot be lowered until all tenants are deleted and forgotten.");
-    }
-    if (level < current && feature === TENANT_FEATURE && policiesOf(image).size > 0) {
-      return refuse("It cannot be lowered until all topic policies are deleted.");
-    }
-    const deduplicating = level < current && feature === QUEUE_FEATURE ? deduplicatingTopicOf(image) : undefined;
-    if (deduplicating !== undefined) {
-      return refuse(
-        `It cannot be lowered until moldau.deduplication.ms is removed from all topics, such as ${deduplicating}.`,
-      );
-    }
-    const tenantUse = level < current && feature === QUEUE_FEATURE ? finalizedTenantUse(image) : undefined;
-    if (tenantUse !== undefined) return refuse(`It cannot be lowered while ${tenantUse}.`);
+    const obstacle = level < current ? downgradeObstacle(image, feature, upgradeType) : undefined;
+    if (obstacle !== undefined) return refuse(obstacle);
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };
   };
@@ -150,11 +120,38 @@ export function* updateFeaturesInSteps(
     return { records: [], reply: { errorCode: first.errorCode, errorMessage, results: [] } };
   }
   if (request.validateOnly) return { records: [], reply: { ...noError, results } };
-  const elr = records.find((each) => each.name === "FeatureLevelRecord" && each.value.name === ELR_FEATURE);
-  if (elr !== undefined) records.push(...(elrEnabled(image) ? clearElrs(image) : elrSafetyRecords(image, settings)));
+  const togglesElr = records.some((each) => each.name === "FeatureLevelRecord" && each.value.name === ELR_FEATURE);
+  // The image still has the level from before the request, so enabled ELRs are now being disabled.
+  if (togglesElr) records.push(...(elrEnabled(image) ? clearElrs(image) : elrSafetyRecords(image, settings)));
   return { records, reply: { ...noError, results } };
 }
 
 export function updateFeatures(...request: Parameters<typeof updateFeaturesInSteps>): Decision<UpdatedFeatures> {
   return atOnce(updateFeaturesInSteps(...request));
+}
+
+/** Returns the reason why the feature's level cannot be lowered now, or undefined if it can. */
+function downgradeObstacle(image: MetadataImage, feature: string, upgradeType: number): string | undefined {
+  if (feature === "metadata.version") {
+    return upgradeType === UpgradeType.UNSAFE_DOWNGRADE
+      ? "Unsafe metadata downgrade is not supported in this version."
+      : "Refusing to perform the requested downgrade because it might delete metadata information.";
+  }
+  if (feature === SECURITY_FEATURE)
+    return "It cannot be lowered: the log may contain users and ACLs, which older releases cannot read.";
+  if (feature === TIERING_FEATURE)
+    return "It cannot be lowered: topics may have records in remote storage, which older releases cannot read.";
+  // The first mirror sets this id, so it shows that the cluster has had a mirror.
+  if (feature === MIRROR_FEATURE && firstOwnProducerId(image) > 0)
+    return "It cannot be lowered: topics may have been mirrored, which older releases do not support.";
+  if (feature === TENANT_FEATURE && tenantsOf(image).size > 0)
+    return "It cannot be lowered until all tenants are deleted and forgotten.";
+  if (feature === TENANT_FEATURE && policiesOf(image).size > 0)
+    return "It cannot be lowered until all topic policies are deleted.";
+  if (feature !== QUEUE_FEATURE) return undefined;
+  const deduplicating = deduplicatingTopicOf(image);
+  if (deduplicating !== undefined)
+    return `It cannot be lowered until moldau.deduplication.ms is removed from all topics, such as ${deduplicating}.`;
+  const tenantUse = finalizedTenantUse(image);
+  return tenantUse === undefined ? undefined : `It cannot be lowered while ${tenantUse}.`;
 }

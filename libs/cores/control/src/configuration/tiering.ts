@@ -29,6 +29,7 @@ export function usesBucket(
   settings: Pick<ControlSettings, "topicDefaults">,
   topic: string,
 ): boolean {
+  // A cluster that has not claimed a bucket of tiered storage uploads nothing.
   if (bucketClaimOf(image) === undefined) return false;
   const isOn = (key: string) => isTrue(topicConfig(image, settings, topic, key));
   if (isOn("remote.storage.enable")) return true;

@@ -1,3 +1,8 @@
+/**
+ * The controller's entry point for all changes of mirrors. A mirror copies topics, group offsets and ACLs from a source
+ * cluster into this one. Some changes are an operator's commands, such as `promote`. The others come from the process that
+ * runs the mirror, and may be based on metadata that have changed since.
+ */
 import { KafkaError, unreachable } from "@moldau/base";
 import { isFollowing, type Mirror, type MirrorChange, mirrorNotesRecords, mirrorsOf } from "@moldau/metadata";
 import { type ApiError, type Decision, noError } from "../decision";
@@ -92,6 +97,7 @@ function decide(context: MirrorContext, name: string, change: MirrorChange): Mir
   }
 }
 
+/** Rejects the change if a promotion or failover has ended the mirror, so that it no longer follows its source. */
 function whileFollowing(mirror: Mirror, decideChange: () => MirrorOutcome): MirrorOutcome {
   return isFollowing(mirror) ? decideChange() : outdated;
 }

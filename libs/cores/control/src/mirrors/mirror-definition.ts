@@ -1,3 +1,7 @@
+/**
+ * Creates, updates and deletes the definition of a mirror, which copies topics from a source cluster into this one. Its copies
+ * are read-only until a promotion or failover takes them over.
+ */
 import {
   aclsOfMirror,
   firstOwnProducerId,
@@ -22,6 +26,7 @@ import { removeTopicRecords } from "./mirrored-topics";
 
 type Command<K> = Extract<MirrorCommand, { kind: K }>;
 
+/** Creates a mirror. If it exists already and the request is acceptable, only its connection to the source is updated. */
 export function createMirror(context: MirrorContext, name: string, command: Command<"create">): MirrorOutcome {
   const { image, newUuid, nowMs } = context;
   const { source, sourceClusterId, options, isFailback } = command;
@@ -70,9 +75,11 @@ export function updateMirror(context: MirrorContext, mirror: Mirror, command: Co
       );
     }
   }
-  const ofSource = source === undefined ? [] : mirrorSourceRecords(context.image, mirror.name, source);
-  const connection = source && ofSource.length > 0 && { bootstrap: source.bootstrap, connectionId: context.newUuid() };
-  return [...ofSource, mirrorRecord(mirror.name, { ...mirror, options, ...connection })];
+  // There are source records only if the connection settings have changed. The mirror then gets a new connection id.
+  const sourceRecords = source === undefined ? [] : mirrorSourceRecords(context.image, mirror.name, source);
+  const connection = source &&
+    sourceRecords.length > 0 && { bootstrap: source.bootstrap, connectionId: context.newUuid() };
+  return [...sourceRecords, mirrorRecord(mirror.name, { ...mirror, options, ...connection })];
 }
 
 /** Deletes a mirror. Its ACLs and the offsets of its groups stay, and belong to this cluster from now on. */
@@ -80,6 +87,7 @@ export function deleteMirror(context: MirrorContext, mirror: Mirror, command: Co
   const { image } = context;
   const { name } = mirror;
   const topics = topicsOfMirror(image, name);
+  // A topic is sealing while its partitions change from read-only copies to writable ones.
   if (topics.some(({ mirrored }) => mirrored.state === "sealing")) {
     return rejected("Some partitions have not completed the takeover. Start their brokers, and try again.");
   }

@@ -1,5 +1,7 @@
 /**
- * The phases of a mirror.
+ * The phases of a mirror, which copies topics from a source cluster. While it is `mirroring`, the copies reject writes. While it
+ * is `forwarding`, writes go to the source and return through the mirror. A promotion is a planned takeover, which holds writes
+ * (`draining`) until the source's last records are copied. A failover takes the topics over at once, without the source.
  *
  * - mirroring <-> forwarding: cutover, and its cancellation.
  * - mirroring, forwarding -> draining: a promotion has passed its checks.
@@ -37,7 +39,7 @@ import { writerRecords } from "./standbys";
 const REASONS_MAX = 12;
 const REASON_LENGTH_MAX = 600;
 
-function hasEnded({ name, phase }: Mirror): ApiError {
+function endedError({ name, phase }: Mirror): ApiError {
   return rejected(`Mirror ${name} has ended with a ${phase === "promoted" ? "promotion" : "failover"}.`);
 }
 
@@ -45,7 +47,8 @@ function isPromoting({ promotion }: Mirror): boolean {
   return promotion?.state === "checking" || promotion?.state === "draining";
 }
 
-function declined(mirror: Mirror, reasons: readonly string[]): Mirror {
+/** Ends a promotion in progress, and returns the mirror to the phase that it had before. */
+function withPromotionDeclined(mirror: Mirror, reasons: readonly string[]): Mirror {
   if (!isPromoting(mirror)) return mirror;
   const shown = reasons.slice(0, REASONS_MAX).map((reason) => reason.slice(0, REASON_LENGTH_MAX));
   if (reasons.length > shown.length) shown.push(`There are ${reasons.length - shown.length} more reasons.`);
@@ -53,6 +56,7 @@ function declined(mirror: Mirror, reasons: readonly string[]): Mirror {
   return { ...mirror, phase: promotion.from, promotion };
 }
 
+/** Returns the partitions whose copying has stopped. `resume` tries them again. */
 function stoppedPartitions({ image }: MirrorContext, topics: readonly TopicOfMirror[]) {
   return topics
     .filter(({ mirrored }) => isReadOnly(mirrored))
@@ -67,7 +71,7 @@ export function changePhase(
 ): MirrorOutcome {
   const { name, phase } = mirror;
   if (kind === "resume" && mirror.isHandingBack) return [mirrorRecord(name, { ...mirror, isHandingBack: undefined })];
-  if (!isFollowing(mirror)) return hasEnded(mirror);
+  if (!isFollowing(mirror)) return endedError(mirror);
   switch (kind) {
     case "pause":
       if (phase === "mirroring" && !isPromoting(mirror)) return [mirrorRecord(name, { ...mirror, isPaused: true })];
@@ -84,17 +88,23 @@ export function changePhase(
       if (mirror.isPaused) return rejected(`The mirror is paused. Run moldau mirror resume ${name} first.`);
       return [mirrorRecord(name, { ...mirror, phase: "forwarding", promotion: undefined })];
     case "cancel-cutover":
-      return [mirrorRecord(name, { ...declined(mirror, ["The cut-over was cancelled."]), phase: "mirroring" })];
+      return [
+        mirrorRecord(name, { ...withPromotionDeclined(mirror, ["The cut-over was cancelled."]), phase: "mirroring" }),
+      ];
   }
 }
 
+/**
+ * Starts a promotion in the state `checking`. It continues with `drain` and then `takeOver`, unless `decline` ends it. A
+ * repeated request changes nothing.
+ */
 export function promote(
   { newUuid }: MirrorContext,
   mirror: Mirror,
   { quietMs, isForced, topics }: Pick<Promotion, "quietMs" | "isForced" | "topics">,
 ): MirrorOutcome {
   const { name, phase } = mirror;
-  if (phase === "failed-over") return hasEnded(mirror);
+  if (phase === "failed-over") return endedError(mirror);
   if (isPromoting(mirror) && mirror.promotion!.topics?.join() !== topics?.join())
     return rejected("A promotion of other topics is in progress. Wait until it has ended.");
   if (phase === "promoted" || phase === "draining") return [];
@@ -121,13 +131,14 @@ export function drain(mirror: Mirror, promotionId: string): MirrorOutcome {
 
 export function decline(mirror: Mirror, change: { promotionId: string; reasons: readonly string[] }): MirrorOutcome {
   if (mirror.promotion?.id !== change.promotionId || !isPromoting(mirror)) return outdated;
-  return [mirrorRecord(mirror.name, declined(mirror, change.reasons))];
+  return [mirrorRecord(mirror.name, withPromotionDeclined(mirror, change.reasons))];
 }
 
 function takeoverRecords(context: MirrorContext, topics: readonly TopicOfMirror[]): MetadataRecord[] {
   return [...topics.flatMap((each) => sealRecords(context, each)), ...writerRecords(context, topics)];
 }
 
+/** Completes a promotion that has drained the source. If it was for some of the topics, the mirror continues for the others. */
 export function takeOver(
   context: MirrorContext,
   mirror: Mirror,
@@ -153,7 +164,7 @@ export function failOver(
   { topics: names, awaitsReview }: { topics?: readonly string[]; awaitsReview?: boolean },
 ): MirrorOutcome {
   const { name } = mirror;
-  if (mirror.phase === "promoted") return hasEnded(mirror);
+  if (mirror.phase === "promoted") return endedError(mirror);
   const all = topicsOfMirror(context.image, name);
   const unknown = names?.find((wanted) => !all.some(({ topic }) => topic.name === wanted));
   if (unknown !== undefined) return rejected(`Mirror ${name} has no topic ${unknown}.`, KafkaError.RESOURCE_NOT_FOUND);
@@ -162,13 +173,14 @@ export function failOver(
     all.filter(({ topic, mirrored }) => isReadOnly(mirrored) && (names?.includes(topic.name) ?? true)),
   );
   if (names !== undefined || !isFollowing(mirror)) return seals;
-  const before = declined(mirror, ["A failover has ended the mirror."]);
+  const before = withPromotionDeclined(mirror, ["A failover has ended the mirror."]);
   return [
     ...seals,
     mirrorRecord(name, { ...before, phase: "failed-over", isPaused: false, endedMs: context.nowMs, awaitsReview }),
   ];
 }
 
+/** Stores the review that a failover awaits: whether queries, streams applications and connectors agree with the topics. */
 export function endReview({ image }: MirrorContext, mirror: Mirror, review: MirrorReview): MirrorOutcome {
   const { awaitsReview, ...reviewed } = mirror;
   return awaitsReview

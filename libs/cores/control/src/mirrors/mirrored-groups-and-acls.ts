@@ -1,3 +1,7 @@
+/**
+ * Records which consumer groups and ACLs a mirror copies from its source cluster. Each is stored under the mirror's name, so
+ * that the mirror changes only its own copies.
+ */
 import { atOnce, KafkaError, type Uuid } from "@moldau/base";
 import {
   type GroupTransition,
@@ -14,6 +18,10 @@ import {
 import { aclContentKey, createAclsInSteps } from "../accounts/alter-acls";
 import { type MirrorContext, type MirrorOutcome, outdated } from "./mirror-decision";
 
+/**
+ * Stores the new states of mirrored groups, and forgets those without a state. Each transition names the version that its
+ * sender has seen. If one is not the current version, the whole change is rejected.
+ */
 export function changeGroups(
   { image }: MirrorContext,
   name: string,
@@ -46,6 +54,7 @@ export function changeAcls(
     if (each.name === "AccessControlEntryRecord")
       records.push(mirroredAclRecord({ name, aclId: each.value.id }, each.value));
   }
+  // An added ACL that another mirror has already copied is not created again. It is marked as this mirror's copy too.
   const wanted = new Set(added.map(aclContentKey));
   for (const acl of wanted.size > 0 ? image.acls.values() : []) {
     const mirrors = mirrorsOfAcl(image, acl.id);
@@ -62,6 +71,10 @@ export function changeAcls(
   return records;
 }
 
+/**
+ * Makes existing ACLs count as this mirror's copies, so that they are deleted when the source deletes them. A cluster needs
+ * this when it follows the cluster that has taken its topics over. The ids come in batches, and `isLast` marks the final one.
+ */
 export function claimAcls(
   { image }: MirrorContext,
   mirror: Mirror,

@@ -9,6 +9,7 @@ import { changePolicy } from "../policies/change-policy";
 import { changeTenant } from "../tenants/change-tenant";
 import type { MirrorContext, MirrorOutcome } from "./mirror-decision";
 
+/** These documents mark what each mirror has copied. `record(true, ...)` sets a mark, and `record(undefined, ...)` removes it. */
 const copies = storedDocuments.mirroredTenancy;
 
 export function copyTenant({ image }: MirrorContext, mirror: string, change: TenantChange): MirrorOutcome {

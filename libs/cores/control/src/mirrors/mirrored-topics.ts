@@ -1,7 +1,9 @@
 /**
- * Decides the changes of a mirror's topics. A topic has these states:
+ * Decides the changes of a mirror's topics. A mirror copies topics from a source cluster, and its agent requests these changes.
+ * A request that no longer matches the metadata gets the result `outdated`. A topic has these states:
  *
- * - (new) -> copying -> sealing -> owned.
+ * - (new) -> copying -> sealing -> owned. While it is sealing, its leaders write a seal that ends the source's records. An owned
+ * topic belongs to this cluster, and accepts its producers.
  * - (ordinary), owned -> saving, in a failback or a return to standby. The topic is frozen, and the records that the source lacks
  * are copied to a new "saved" topic, which passes through the states above. The frozen topic is then truncated and moves to
  * copying, or is replaced by a new one.
@@ -56,6 +58,7 @@ type Change<K> = Extract<MirrorTopicChange, { kind: K }>;
  */
 const EPOCH_MARGIN = 10;
 const EPOCH_MAX = 2 ** 31 - 1_000_000;
+/** The operations of IncrementalAlterConfigs. */
 const SET = 0;
 const DELETE = 1;
 
@@ -184,10 +187,13 @@ function addTopic(context: MirrorContext, mirror: Mirror, { topic, replaces }: C
     topicsOfMirror(image, mirror.name).some(
       ({ mirrored: { savedFrom, state } }) => savedFrom === existing.id && state === "owned",
     );
+  const hasNothingToSave = ({ state, truncationOffsets }: MirroredTopic): boolean => {
+    if (state === "saving") return truncationOffsets !== undefined || isSaved();
+    return state === "copying";
+  };
   const mayReplace =
     mirrored?.mirror === mirror.name
-      ? mirrored.state === "copying" ||
-        (mirrored.state === "saving" && (mirrored.truncationOffsets !== undefined || isSaved()))
+      ? hasNothingToSave(mirrored)
       : topic.name === mirror.options.schemaTopic && !isReadOnly(mirrored);
   if (!mayReplace) return outdated;
   const removal = removeTopicRecords(context, existing.id);

@@ -32,6 +32,8 @@ export function changeStandbys(context: MirrorContext, change: StandbyChange): M
   switch (change.kind) {
     case "ask-standbys": {
       const { topicId } = change;
+      // A Connect worker that starts asks whether the standbys still follow. Questions are numbered, and each standby reports
+      // the highest number that it confirms.
       if (!needsQuestion(image, topicId)) return [];
       return [connectorWriters.question.record(questionOf(image, topicId) + 1, topicId)];
     }
@@ -49,6 +51,7 @@ export function changeStandbys(context: MirrorContext, change: StandbyChange): M
   }
 }
 
+/** Stores a standby's reported state. A new term begins if the standby had taken over before this report. */
 function acceptReport(context: MirrorContext, report: StandbyReport): MirrorOutcome {
   const { image } = context;
   const { topicId, clusterId, mirror, primaryWaits, state, confirms = 0 } = report;

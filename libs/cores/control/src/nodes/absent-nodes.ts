@@ -31,14 +31,15 @@ export class AbsentNodes {
       .sort((a, b) => b.epoch - a.epoch);
     this.#absentSince = new Map(absent.map(({ epoch }) => [epoch, this.#absentSince.get(epoch) ?? nowMs]));
     const absentMs = ({ epoch }: NodeRegistration) => nowMs - this.#absentSince.get(epoch)!;
-    // One registration stays as the evidence that the cluster lacks a coordinator, or a pool its gateways.
+    // The newest registration of a lost coordinator, and of each pool that has lost all its gateways, is kept. Without it, the
+    // health report could not tell that something is missing. A pool is a set of gateways that serve the same clients.
     const isCoordinator = ({ roles }: NodeRegistration) => roles.includes("coordinator");
     const hasCoordinator = [...image.brokers.values()].some((node) => !node.fenced && isCoordinator(node));
-    const lost = absent.filter((node) => leavesPoolEmpty(image, node) && absentMs(node) < EMPTY_POOL_MS);
-    const isEvidence = (node: NodeRegistration) =>
+    const lastOfTheirPools = absent.filter((node) => leavesPoolEmpty(image, node) && absentMs(node) < EMPTY_POOL_MS);
+    const staysAsEvidence = (node: NodeRegistration) =>
       (!hasCoordinator && node === absent.find(isCoordinator)) ||
-      node === lost.find((each) => poolOf(each) === poolOf(node));
-    const gone = absent.filter((node) => absentMs(node) >= FORGET_MS && !isEvidence(node));
+      node === lastOfTheirPools.find((each) => poolOf(each) === poolOf(node));
+    const gone = absent.filter((node) => absentMs(node) >= FORGET_MS && !staysAsEvidence(node));
     const emptyPools = [...new Set(gone.map(poolOf))].filter((pool) => runningGateways(image, pool).length === 0);
     const records = [
       ...gone.map(({ nodeId, epoch }) => record("UnregisterBrokerRecord", { brokerId: nodeId, brokerEpoch: epoch })),

@@ -35,6 +35,9 @@ export interface HeartbeatOutcome {
   readonly shouldShutDown: boolean;
 }
 
+/** The values of a flag in a BrokerRegistrationChangeRecord. */
+const Flag = { CLEAR: -1, UNCHANGED: 0, SET: 1 } as const;
+
 type HeartbeatSettings = Pick<ControlSettings, "topicDefaults">;
 
 /**
@@ -60,6 +63,7 @@ export function* heartbeatInSteps(
     return { records: [], reply: { errorCode, isFenced: true, isCaughtUp: false, shouldShutDown: false } };
   }
   sessions.touch(nodeId, nodeEpoch, nowMs);
+  // A node's epoch is the offset of its registration record.
   const isCaughtUp = request.metadataOffset >= nodeEpoch;
   const answer = (records: MetadataRecord[], isFenced: boolean): Decision<HeartbeatOutcome> => ({
     records,
@@ -72,6 +76,7 @@ export function* heartbeatInSteps(
   if (wantFence) return answer(yield* fenceNodeInSteps(image, settings, nodeId), true);
   const records = [...(directories?.records ?? []), ...demotionRecords(image, nodeId, request.demotions)];
   if (!node.fenced) {
+    // A demoted broker stays active, but hands the partitions that it leads over to other replicas.
     const after = records.length === 0 ? image : applyRecords(image, records, image).image;
     return answer([...records, ...(yield* handOverDemotedInSteps(after, settings, nodeId))], false);
   }
@@ -102,7 +107,7 @@ export function* fenceNodeInSteps(
   if (node === undefined || node.fenced) return [];
   return [
     ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "inactive", nodeId }, silences)),
-    record("BrokerRegistrationChangeRecord", { brokerId: nodeId, brokerEpoch: node.epoch, fenced: 1 }),
+    record("BrokerRegistrationChangeRecord", { brokerId: nodeId, brokerEpoch: node.epoch, fenced: Flag.SET }),
     ...absenceRecords(image, node),
   ];
 }
@@ -116,7 +121,11 @@ export function* unfenceNodeInSteps(
 ): Steps<MetadataRecord[]> {
   const node = image.brokers.get(nodeId);
   if (node === undefined || !node.fenced) return [];
-  const unfence = record("BrokerRegistrationChangeRecord", { brokerId: nodeId, brokerEpoch: node.epoch, fenced: -1 });
+  const unfence = record("BrokerRegistrationChangeRecord", {
+    brokerId: nodeId,
+    brokerEpoch: node.epoch,
+    fenced: Flag.CLEAR,
+  });
   if (!node.roles.includes("broker")) return [unfence];
   return [unfence, ...(yield* partitionChangesAfterInSteps(image, settings, { kind: "active", nodeId }, silences))];
 }
@@ -137,14 +146,14 @@ function* shutDown(image: MetadataImage, settings: HeartbeatSettings, node: Node
     record("BrokerRegistrationChangeRecord", {
       brokerId: nodeId,
       brokerEpoch: node.epoch,
-      // In the record, 0 leaves a flag unchanged and 1 sets it.
-      fenced: node.fenced ? 0 : 1,
-      inControlledShutdown: node.inControlledShutdown ? 0 : 1,
+      fenced: node.fenced ? Flag.UNCHANGED : Flag.SET,
+      inControlledShutdown: node.inControlledShutdown ? Flag.UNCHANGED : Flag.SET,
     }),
     ...absenceRecords(image, node),
   ];
 }
 
+/** Counts the fencing of an active broker. The count tells one period of its absence from the next. */
 function absenceRecords(image: MetadataImage, { nodeId, fenced, roles }: NodeRegistration): MetadataRecord[] {
   return fenced || !roles.includes("broker") ? [] : [newAbsenceRecord(image, nodeId)];
 }

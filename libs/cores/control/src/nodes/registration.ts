@@ -47,8 +47,9 @@ export function* registerNodeInSteps(
   }
   const records: MetadataRecord[] = [];
   if (former !== undefined) {
-    const live = sessions.isLive(former.nodeId, former.epoch, nowMs);
-    if (live && !former.fenced && !former.inControlledShutdown && !sameAddress(former, request)) {
+    const isServing =
+      sessions.isLive(former.nodeId, former.epoch, nowMs) && !former.fenced && !former.inControlledShutdown;
+    if (isServing && !sameAddress(former, request)) {
       const message = `Another live process has node id ${request.nodeId}, incarnation ${former.incarnationId}.`;
       return { records, reply: { ...apiError(KafkaError.DUPLICATE_BROKER_REGISTRATION, message), nodeEpoch: -1 } };
     }
@@ -59,6 +60,7 @@ export function* registerNodeInSteps(
     record("RegisterBrokerRecord", {
       brokerId: request.nodeId,
       incarnationId: request.incarnationId,
+      // The epoch will be the offset of this record, which is not known yet.
       brokerEpoch: -1,
       endPoints: endPointsOf(request),
       rack: request.rack ?? null,

@@ -1,4 +1,4 @@
-// Stores and removes topic policies.
+/** Stores and removes topic policies, which are the rules that an administrator sets for new and changed topics. */
 import { KafkaError } from "@moldau/base";
 import type { PolicyRequest, TopicPolicy } from "@moldau/extensions";
 import { type MetadataImage, storedDocuments, TENANT_FEATURE } from "@moldau/metadata";
@@ -9,7 +9,7 @@ import { type ApiError, apiError, type Decision, noError } from "../decision";
 /** This limit exists because every process keeps all policies in memory, and each new topic is compared with their scopes. */
 const POLICIES_MAX = 2_000;
 
-const { policy: stored } = storedDocuments.topicPolicies;
+const { policy: storedPolicy } = storedDocuments.topicPolicies;
 
 export function changePolicy(
   image: MetadataImage,
@@ -21,7 +21,7 @@ export function changePolicy(
   if (!policy && !existing) return { records: [], reply: unknownPolicy(name) };
   const error = policy && policyRejection(image, policy, compile);
   const isWritten = !error && !change.validateOnly && JSON.stringify(policy) !== JSON.stringify(existing);
-  return { records: isWritten ? [stored.record(policy, name)] : [], reply: error ?? noError };
+  return { records: isWritten ? [storedPolicy.record(policy, name)] : [], reply: error ?? noError };
 }
 
 export function unknownPolicy(name: string): ApiError {

@@ -1,4 +1,5 @@
-// Evens out the load of a pool's gateways. A share is a set of clients, chosen by client id and host, and a route is the traffic
+// Evens out the load of a pool, which is a set of gateways that serve the same clients.
+// A share is a set of clients, chosen by client id and host, and a route is the traffic
 // of one share with one broker. A crowd is a share whose clients are spread over several gateways. The plan uses the first of
 // these means that helps:
 // 1. Routes are pinned to lighter gateways.
@@ -31,10 +32,13 @@ export function planClients(pool: Pool): Omit<ClientPlan, "round"> | undefined {
   const excess = Math.max(...gateways.map(({ total }) => total)) - meanOf(gateways);
   if (sumOf(gateways, ({ connections }) => connections) < WORTHWHILE.connections && excess < WORTHWHILE.excess)
     return undefined;
+  // The new plan starts from the current one, without the pins and crowds that no longer have traffic or a running gateway.
   const routes = gateways.flatMap((gateway) => gateway.routes);
-  const used = new Set(routes.map(routeKey));
+  const usedRoutes = new Set(routes.map(routeKey));
   const running = new Set(gateways.map(({ nodeId }) => nodeId));
-  const pins = Object.fromEntries(Object.entries(plan.pins).filter(([key, id]) => used.has(key) && running.has(id)));
+  const pins = Object.fromEntries(
+    Object.entries(plan.pins).filter(([key, id]) => usedRoutes.has(key) && running.has(id)),
+  );
   const crowds = plan.crowds.filter((share) => routes.some((route) => route.share === share));
   const current = { ...pool, plan: { ...plan, pins, crowds } };
   const change =
@@ -45,6 +49,7 @@ export function planClients(pool: Pool): Omit<ClientPlan, "round"> | undefined {
   return change && { pins, crowds, sheds: {}, ...change };
 }
 
+/** Pins routes, heaviest first, to the lightest gateway that can serve them. Returns undefined if too little load would move. */
 function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan, "pins"> | undefined {
   const planned = gateways.map((gateway) => ({ ...gateway }));
   const movable = planned
@@ -58,7 +63,9 @@ function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan,
   for (const { route, from, peers } of movable) {
     const to = lightestOf(peers);
     const mean = meanOf(peers);
-    if (from.total <= mean || from.total - to.total < Math.max(1.5 * route.load, GAIN_MIN * mean)) continue;
+    // The gap must clearly exceed the route's load, or the move would only reverse the imbalance.
+    const gapMin = Math.max(1.5 * route.load, GAIN_MIN * mean);
+    if (from.total <= mean || from.total - to.total < gapMin) continue;
     if (pins.size >= PINS_MAX && !pins.has(routeKey(route))) continue;
     pins.set(routeKey(route), to.nodeId);
     from.total -= route.load;
@@ -68,6 +75,10 @@ function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan,
   return moved < GAIN_MIN ? undefined : { pins: Object.fromEntries(pins) };
 }
 
+/**
+ * Returns the fraction of its connections through the load balancer that each overloaded gateway closes. `shared` is the load
+ * of those connections. A gateway closes none if its excess is less than the load of an average connection.
+ */
 function shedBehindLoadBalancers({ gateways, isUneven }: Pool): Pick<ClientPlan, "sheds"> | undefined {
   const sheds = gateways.flatMap((gateway): [NodeId, number][] => {
     const { nodeId, shared, total, connections } = gateway;

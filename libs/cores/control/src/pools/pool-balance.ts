@@ -37,7 +37,12 @@ interface Uncorrected {
   readonly lightest: { nodeId: NodeId; load: number };
 }
 
-/** The active controller's view of one pool: it averages the gateways' reports over windows, and decides when to plan. */
+/**
+ * The active controller's view of one pool, which is a set of gateways that serve the same clients. Each gateway reports its
+ * load periodically. The reports are averaged over a window, which ends when every gateway has sent enough of them. If an
+ * imbalance lasts, the result is a plan that moves clients to other gateways. A change of the pool's members starts the
+ * measurement again.
+ */
 export class PoolBalance {
   readonly #sums = new Map<NodeId, LoadSum>();
   /** The gateways that keep their clients, with the times of their last reports. */
@@ -114,6 +119,7 @@ export class PoolBalance {
   }
 }
 
+/** Adds up one gateway's reports during a window. */
 class LoadSum {
   reports = 0;
   last!: Report;

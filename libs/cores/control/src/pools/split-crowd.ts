@@ -1,4 +1,5 @@
-// Moves some of the clients of a crowd, which is a share whose clients are spread over several gateways. A move closes their
+// A share is a set of clients, chosen by client id and host, and a route is the traffic of one share with one broker. A crowd
+// is a share whose clients are spread over several gateways. This file plans to move some of a crowd's clients. A move closes their
 // connections to one broker, but gives them new addresses for all brokers (see `Anchor`). Clients that follow the metadata then
 // move their other connections too, so each move is judged by its effect on all gateways. Otherwise one plan would undo the
 // preceding one.
@@ -23,6 +24,7 @@ type Crowd = ReadonlyMap<NodeId, readonly (RouteLoad | undefined)[]>;
 
 interface Move {
   readonly crowdMove: NonNullable<ClientPlan["crowdMove"]>;
+  /** The fraction of the route's connections that each gateway closes. */
   readonly sheds: ClientPlan["sheds"];
   /** The sum of the squares of the loads afterwards, which is least if they are even. */
   readonly squares: number;
@@ -118,6 +120,7 @@ function effectOf(
     effect[target]! += load;
   };
   shift(route.load / route.connections, from, to);
+  // `following` counts the connections whose clients follow the metadata. Only those clients move their other connections.
   if (!route.following) return effect;
   const totalOf = (brokerId: NodeId, field: "load" | "connections" | "following") =>
     sumOf(crowd.get(brokerId)!, (each) => each?.[field] ?? 0);

@@ -53,18 +53,19 @@ export function* assignReplicasToDirsInSteps(
     if (partition === undefined) return answer(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     const index = partition.replicas.indexOf(brokerId);
     if (index < 0) return answer(KafkaError.NOT_LEADER_OR_FOLLOWER);
-    const former = partition.directories[index] ?? ZERO_UUID;
-    const works = node.logDirs.length === 0 || node.logDirs.includes(directoryId);
+    const formerDirectory = partition.directories[index] ?? ZERO_UUID;
+    // The registration lists the directories that have not failed. An empty list counts as no failure.
+    const isOnline = node.logDirs.length === 0 || node.logDirs.includes(directoryId);
     const change = changePartition({
       ...changeOptionsOf(image, settings, topic, partition),
       // The image still has the former directory.
       isAcceptableLeader: (nodeId) =>
         nodeId === brokerId
-          ? works && mayLeadFrom(image, partition, nodeId, directoryId)
+          ? isOnline && mayLeadFrom(image, partition, nodeId, directoryId)
           : mayLead(image, partition, nodeId),
       targetDirectories: new Map([[brokerId, directoryId]]),
-      ...(!works && { targetIsr: partition.isr.filter((each) => each !== brokerId) }),
-      ...(former !== ZERO_UUID && former !== directoryId && { uncleanShutdown: [brokerId] }),
+      ...(!isOnline && { targetIsr: partition.isr.filter((each) => each !== brokerId) }),
+      ...(formerDirectory !== ZERO_UUID && formerDirectory !== directoryId && { uncleanShutdown: [brokerId] }),
     });
     if (change !== undefined) records.push(change);
     return answer(KafkaError.NONE);

@@ -16,21 +16,27 @@ export interface Elections {
   readonly replicaElectionResults: readonly { topic: string; partitionResult: readonly ElectedPartition[] }[];
 }
 
+const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
+
 type ElectionSettings = Pick<ControlSettings, "topicDefaults">;
 
-/** Elects the preferred leaders (type 0), or the most complete live replicas, which can lose records (type 1). Source: ElectLeaders 0–2, KIP-460. */
+/**
+ * Elects the preferred leaders or, in an unclean election, the most complete live replicas, which can lose records. `survey`
+ * has the brokers' descriptions of their logs, by which an unclean election compares the replicas. Source: ElectLeaders 0–2,
+ * KIP-460.
+ */
 export function* electLeadersInSteps(
   image: MetadataImage,
   settings: ElectionSettings,
   request: ElectLeadersRequest,
   survey: LogSurvey = new Map(),
 ): Steps<Decision<Elections>> {
-  if (request.electionType !== 0 && request.electionType !== 1) {
+  if (request.electionType !== ElectionType.PREFERRED && request.electionType !== ElectionType.UNCLEAN) {
     return { records: [], reply: { errorCode: KafkaError.INVALID_REQUEST, replicaElectionResults: [] } };
   }
-  const election: Election = request.electionType === 0 ? "preferred" : "unclean";
+  const election: Election = request.electionType === ElectionType.PREFERRED ? "preferred" : "unclean";
   const records: MetadataRecord[] = [];
-  const all = request.topicPartitions === null;
+  const isForAll = request.topicPartitions === null;
   const wanted =
     request.topicPartitions ??
     [...image.topicsByName.values()].map((topic) => ({
@@ -45,7 +51,7 @@ export function* electLeadersInSteps(
       yield;
       const error = electOne(image, settings, { topic, name, partitionId, election, survey }, records);
       // If all partitions are requested, Kafka lists every topic, but only the partitions that needed an election.
-      if (all && error.errorCode === KafkaError.ELECTION_NOT_NEEDED) continue;
+      if (isForAll && error.errorCode === KafkaError.ELECTION_NOT_NEEDED) continue;
       partitionResult.push({ partitionId, ...error });
     }
     replicaElectionResults.push({ topic: name, partitionResult });
@@ -65,6 +71,7 @@ interface Wanted {
   survey: LogSurvey;
 }
 
+/** Adds the records of one partition's election to `records`, and returns the partition's result. */
 function electOne(
   image: MetadataImage,
   settings: ElectionSettings,

@@ -1,3 +1,7 @@
+/**
+ * Keeps the eligible leader replicas (ELR) of partitions valid when settings change. No records are committed while an ISR is
+ * smaller than min.insync.replicas. A replica that leaves such an ISR therefore has all committed records, and may still lead.
+ */
 import { ConfigResourceType, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import { partitionsOf, unchangedPartition } from "./leadership";
 import { changePartition } from "./partition-change";

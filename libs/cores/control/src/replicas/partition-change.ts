@@ -165,10 +165,12 @@ function targetElr(change: PartitionChange, target: Target): readonly NodeId[] {
   );
 }
 
+/** The replicas that had all committed records before the change: the ISR, the eligible leader replicas (ELR) and a returned one. */
 function completeReplicas({ partition, returned }: PartitionChange): NodeId[] {
   return [...new Set([...partition.elr, ...partition.isr, ...(returned === undefined ? [] : [returned])])];
 }
 
+/** Whether the ISR is large enough for the high watermark to advance. */
 function canCommit({ minIsr }: PartitionChange, { isr, replicas, adding }: Target): boolean {
   return isr.length >= Math.max(1, Math.min(minIsr, replicas.length - adding.length));
 }
@@ -200,8 +202,8 @@ export interface Elected {
 function elect(change: PartitionChange, { isr, replicas }: Target, elr: readonly NodeId[]): Elected {
   const { partition, election = "online", isAcceptableLeader } = change;
   const { leader } = partition;
-  const mayLead = (nodeId: NodeId) =>
-    (isr.includes(nodeId) || (isr.length === 0 && elr.includes(nodeId))) && isAcceptableLeader(nodeId);
+  const isEligible = (nodeId: NodeId) => isr.includes(nodeId) || (isr.length === 0 && elr.includes(nodeId));
+  const mayLead = (nodeId: NodeId) => isEligible(nodeId) && isAcceptableLeader(nodeId);
 
   const candidates = [...(election === "preferred" ? replicas.slice(0, 1) : []), leader, ...replicas].filter(mayLead);
   const online = candidates.find((each) => !change.isDemoted?.(each)) ?? (mayLead(leader) ? leader : candidates[0]);

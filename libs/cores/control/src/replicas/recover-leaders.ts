@@ -2,7 +2,10 @@
  * Elections for partitions that have no running replica in their ISR or ELR. The controller asks the replicas for their logs,
  * and elects the most complete one as soon as no other replica can have a committed record that it lacks. Source: KIP-966.
  *
- * That is the case under either of two rules:
+ * The ELR (eligible leader replicas) are replicas outside the ISR that have all committed records. A doubt is a stored reason why
+ * a replica's log may lack records, such as a missing volume. The bucket is the object store of tiered storage.
+ *
+ * No other replica can have such a record under either of two rules:
  * 1. Every other replica has described its log, or is known to be behind, or was unregistered.
  * 2. Enough witnesses have described their logs, and the most complete log contains each of them. A witness is a member of the last
  *    known ELR whose log shows no sign of a loss. This rule needs moldau.election.witnesses, because it can give up an intact replica.
@@ -82,6 +85,7 @@ export function leaderlessPartitions(image: MetadataImage): TopicPartitionImage[
   return found;
 }
 
+/** Finds the most complete of the logs that the brokers have described for a partition, and the replicas that are still awaited. */
 export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted: TopicPartitionImage): Comparison {
   const [{ id: topicId }, { partition, replicas, isr, elr, lastKnownElr }] = wanted;
   const doubts = replicaDoubtsOf(image, { topicId, partition });
@@ -91,6 +95,8 @@ export function compareReplicas(image: MetadataImage, survey: LogSurvey, wanted:
   const known = [...logs.values()].filter((log) => typeof log !== "string");
   const wasEligible = [...isr, ...elr, ...lastKnownElr];
   const best = mostComplete(known, wasEligible);
+  // A replica is contained if `best` has all of its records. For an absent replica, the other brokers' logs may give a bound
+  // for its end, which holds only during the same absence.
   const isContained = (id: NodeId): boolean => {
     const log = logs.get(id);
     if (best === undefined) return false;
@@ -128,6 +134,7 @@ function brokerIdOf({ brokerId }: DescribedLog): NodeId {
   return brokerId;
 }
 
+/** Returns a replica's description of its log, or the reason why there is no current one. */
 function logOf(
   image: MetadataImage,
   survey: LogSurvey,
@@ -222,6 +229,7 @@ export function* recoverLeadersInSteps(
   return { records, reply };
 }
 
+/** Returns the leader by rule 1, or undefined if a replica that may be more complete is still awaited. */
 function safeLeader(image: MetadataImage, partition: PartitionImage, comparison: Comparison): Elected | undefined {
   if (comparison.awaited.length === 0) return comparison.best;
   if (![...comparison.logs.values()].includes("earlier-release")) return undefined;

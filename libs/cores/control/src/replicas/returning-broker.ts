@@ -68,6 +68,7 @@ export function* replicasAfterRestartInSteps(
     const before = replicaDoubtsOf(image, id).get(nodeId) ?? {};
     const { directoryId, complete } = before.missingVolume ?? {};
     const hasReturned = directoryId !== undefined && logDirs.includes(directoryId);
+    const isCopiedReplica = wasKilled && found.hasCopiedDirs && partition.replicas.length > 1;
     const doubt: ReplicaDoubt = {
       // The first missing volume has the records, and not the empty directories that the broker has used since.
       missingVolume: hasReturned
@@ -75,10 +76,12 @@ export function* replicasAfterRestartInSteps(
         : (before.missingVolume ?? missingVolume(partition, former, missingDirectoryOf(partition))),
       isEmptied: before.isEmptied ?? (emptied.has(name) || undefined),
       committedEnd: Math.max(before.committedEnd ?? 0, committedEnds.get(name) ?? 0) || undefined,
-      isCopy: before.isCopy ?? ((wasKilled && found.hasCopiedDirs && partition.replicas.length > 1) || undefined),
+      isCopy: before.isCopy ?? (isCopiedReplica || undefined),
     };
     records.push(...storeReplicaDoubt(image, id, nodeId, doubt));
     if (Object.values(doubt).some(Boolean)) doubted.add(partition);
+    // A volume that was missing has returned. Its replica becomes eligible again if the partition has no leader, and has had
+    // none since the volume left with all committed records.
     if (!hasReturned || lost.has(name) || partition.leader !== NO_NODE) continue;
     if (complete?.nodeEpoch !== previousNodeEpoch || complete.leaderEpoch !== partition.leaderEpoch) continue;
     const change = changePartition({
@@ -108,6 +111,10 @@ export function* replicasAfterRestartInSteps(
   return records.concat(yield* changes);
 }
 
+/**
+ * Describes the lost directory of a replica. `complete` is set if the replica had all committed records, with the epochs for
+ * which that holds.
+ */
 function missingVolume(
   { leader, leaderEpoch, isr, elr, lastKnownElr }: PartitionImage,
   { nodeId, epoch: nodeEpoch }: NodeRegistration,

@@ -33,6 +33,7 @@ interface PartitionId {
 /** The number of rewinds that are kept for a partition, because an idle share group applies them only when it returns. */
 const REWINDS_KEPT = 16;
 
+/** Yields the partitions whose new leader was in neither the ISR nor the ELR before this change of the metadata. */
 export function* uncleanElectionsIn({ before, after, topics }: MetadataDelta) {
   for (const { id: topicId, name: topic, kind, partitions } of topics.values()) {
     if (kind !== "changed") continue;
@@ -83,6 +84,7 @@ export function rewindOfLoss(
   nowMs: number,
 ): MetadataRecord[] {
   const known = rewindsOf(image, id);
+  // A rewind without an offset belongs to an election whose leader has yet to report, so it counts as a match.
   if (known.some(({ offset = from }) => offset === from)) return [];
   const outdated = known.slice(0, 1 - REWINDS_KEPT).map((each) => rewindRemoval(id, each));
   return [...addRewind(image, id, { atMs: nowMs, offset: from, lostEndOffset: to }), ...outdated];
@@ -92,6 +94,7 @@ function addRewind(image: MetadataImage, id: PartitionId, rewind: Rewind): Metad
   // A mirror copies the same records to the same offsets again.
   if (isInternalTopic(image.topicsById.get(id.topicId)!.name) || isReadOnly(mirroredTopicOf(image, id.topicId)))
     return [];
+  // The time identifies a rewind, so it must be later than that of the previous one.
   const latestMs = rewindsOf(image, id).at(-1)?.atMs ?? 0;
   return [rewindRecord(id, { ...rewind, atMs: Math.max(Math.floor(rewind.atMs), latestMs + 1) })];
 }

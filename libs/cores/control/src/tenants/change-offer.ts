@@ -1,5 +1,7 @@
 /**
- * The two consents that let a tenant read a topic of another owner. Each side adds and removes its own.
+ * The two consents that let a tenant read a topic of another owner, which is a tenant or, if undefined, the cluster itself. The
+ * owner makes an offer. The reader accepts it under an alias, which is the topic's name for the reader's clients. Each side adds
+ * and removes its own consent.
  *
  * - Offer: (none) -> offered by `offer`; offered -> (none) by `revoke`, or with the topic, the owner or the reader.
  * - Alias: (none) -> accepted by `accept`, which needs an offer; accepted -> (none) by `remove-alias`, or with the reader.
@@ -55,7 +57,10 @@ export function changeOffer(image: MetadataImage, change: OfferChange): Outcome 
   }
 }
 
-/** The aliases of other tenants stay, so that their clients are denied. */
+/**
+ * Removes a tenant's aliases, and the offers by it and to it. The aliases of other tenants stay, so that their clients are
+ * denied.
+ */
 export function offerRemovalsOfTenant(image: MetadataImage, { name }: Tenant): MetadataRecord[] {
   const offers = allOffers(image).filter(({ owner, reader }) => owner === name || reader === name);
   return [...offers.map(offerRemoval), ...storedDocuments.topicAliases.removal(image, name)];
@@ -94,7 +99,9 @@ function accept(image: MetadataImage, { prefix }: Tenant, { reader, name, owner,
   const alias = { reader, name, owner, topic };
   if (owner === reader) return apiError(INVALID_REQUEST, "A tenant cannot have an alias for its own topic.");
   const invalid =
-    aliasProblem(name, prefix) ?? topicNameProblem(topic) ?? (owner === undefined ? owner : tenantNameProblem(owner));
+    aliasProblem(name, prefix) ??
+    topicNameProblem(topic) ??
+    (owner === undefined ? undefined : tenantNameProblem(owner));
   if (invalid !== undefined) return apiError(INVALID_TOPIC_EXCEPTION, invalid);
   const existing = aliasesOf(image, reader);
   const forTopic = existing.find((each) => each.owner === owner && each.topic === topic);

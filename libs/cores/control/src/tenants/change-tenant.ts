@@ -1,4 +1,7 @@
 /**
+ * A tenant is a virtual cluster, which owns the topics, groups and users whose names begin with its prefix. An offer lets another
+ * tenant read a topic.
+ *
  * The life of a tenant: (new) -> existing -> deleted -> forgotten. A deleted tenant can be created again.
  * Its users are blocked while it is deleted, and are users of the cluster only after it is forgotten.
  */
@@ -64,9 +67,9 @@ export function changeTenant(image: MetadataImage, change: TenantChange | OfferC
 
 function outcomeOf(image: MetadataImage, change: TenantChange): Outcome {
   if (change.action === "create") return create(image, change);
-  const takesDeleted =
-    change.action === "forget" || change.action === "release" || (change.action === "assign" && change.isBlocked);
-  const tenant = takesDeleted ? tenantsOf(image).get(change.name) : tenantNamed(image, change.name);
+  const blocksUser = change.action === "assign" && change.isBlocked;
+  const appliesToDeletedTenant = change.action === "forget" || change.action === "release" || blocksUser;
+  const tenant = appliesToDeletedTenant ? tenantsOf(image).get(change.name) : tenantNamed(image, change.name);
   if (tenant === undefined) return apiError(RESOURCE_NOT_FOUND, `The tenant ${change.name} does not exist.`);
   switch (change.action) {
     case "alter":

@@ -1,6 +1,8 @@
 /**
- * Of the quotas that match a client, only the most specific applies (KIP-55). A tenant's quota for one of its users would
- * therefore replace those that the cluster's administrators have set, whichever was set first.
+ * Keeps a tenant's quotas apart from those of the cluster's administrators. Of the quotas that match a client, only the most
+ * specific applies (KIP-55), so a tenant's quota for one of its users could lift the cluster's limit. Two stored values
+ * accompany each quota that a tenant sets: `tenantQuota.value` marks it as the tenant's, and `tenantQuota.replaced` keeps the
+ * cluster's value for the same entity, which returns when the tenant's quota is withdrawn.
  */
 import {
   type MetadataImage,
@@ -31,14 +33,15 @@ export interface Quota extends QuotaChange {
   readonly value: number;
 }
 
-function isTenants(image: MetadataImage, id: string, key: string): boolean {
+/** Whether the current value is the one that a tenant has set. `id` is the key of the quota's entity. */
+function isSetByTenant(image: MetadataImage, id: string, key: string): boolean {
   const own = tenantQuota.value.read(image, id, key);
   return own !== undefined && own === image.clientQuotas.get(id)?.values.get(key);
 }
 
 /** The value of the cluster's administrators, also while a tenant's value replaces it. */
 function clusterValue(image: MetadataImage, id: string, key: string): number | undefined {
-  return isTenants(image, id, key)
+  return isSetByTenant(image, id, key)
     ? tenantQuota.replaced.read(image, id, key)
     : image.clientQuotas.get(id)?.values.get(key);
 }
@@ -53,7 +56,7 @@ function clusterQuotas(image: MetadataImage, key: string): Quota[] {
 /** The quotas that tenants have set for these users. */
 export function tenantQuotas(image: MetadataImage, isIncluded: (principal: string) => boolean): Quota[] {
   return [...image.clientQuotas].flatMap(([id, { entity, values }]) => {
-    const own = [...values].flatMap(([key, value]) => (isTenants(image, id, key) ? { entity, key, value } : []));
+    const own = [...values].flatMap(([key, value]) => (isSetByTenant(image, id, key) ? { entity, key, value } : []));
     return own.length > 0 && isIncluded(USER_TYPE + (entity.get(USER) ?? "")) ? own : [];
   });
 }
@@ -78,6 +81,7 @@ export function liftedQuota(
   return undefined;
 }
 
+/** Whether a client can match both entities. A part that is absent or the default matches every name. */
 function sharesClients(a: QuotaEntity, b: QuotaEntity): boolean {
   const overlaps = (type: string) => !a.get(type) || !b.get(type) || a.get(type) === b.get(type);
   return !b.has(IP) && overlaps(USER) && overlaps(CLIENT_ID);
@@ -86,11 +90,11 @@ function sharesClients(a: QuotaEntity, b: QuotaEntity): boolean {
 /** The records that end a tenant's quota, and bring back the cluster's value that it has replaced. None for another quota. */
 export function withdrawal(image: MetadataImage, { entity, key }: QuotaChange): MetadataRecord[] {
   const id = quotaEntityKey(entity);
-  if (!isTenants(image, id, key)) return [];
+  if (!isSetByTenant(image, id, key)) return [];
   return quotaRecords(image, { entity, key, value: clusterValue(image, id, key) }, { isByTenant: false });
 }
 
-/** Withdraws the quotas of these users that a strict tenant could not set now. */
+/** Withdraws the tenants' quotas of these users that exceed the cluster's quotas. A strict tenant cannot set such quotas. */
 export function liftingWithdrawals(image: MetadataImage, isIncluded: (principal: string) => boolean): MetadataRecord[] {
   const own = tenantQuotas(image, isIncluded);
   const others = [...new Set(own.map(({ key }) => key))].flatMap((key) => clusterQuotas(image, key));
@@ -104,14 +108,15 @@ export function quotaRecords(
   { isByTenant }: { isByTenant: boolean },
 ): MetadataRecord[] {
   const id = quotaEntityKey(entity);
-  const ofCluster = clusterValue(image, id, key);
-  const owned = isByTenant && id.length <= ENTITY_LENGTH_MAX && value !== ofCluster ? value : undefined;
-  const replaced = owned === undefined ? undefined : ofCluster;
+  const valueOfCluster = clusterValue(image, id, key);
+  const valueOfTenant = isByTenant && id.length <= ENTITY_LENGTH_MAX && value !== valueOfCluster ? value : undefined;
+  const replaced = valueOfTenant === undefined ? undefined : valueOfCluster;
   const parts = quotaEntityParts(entity).map(([entityType, entityName]) => ({ entityType, entityName }));
   const records: MetadataRecord[] = [];
   if (value !== image.clientQuotas.get(id)?.values.get(key))
     records.push(record("ClientQuotaRecord", { entity: parts, key, value: value ?? 0, remove: value === undefined }));
-  if (owned !== tenantQuota.value.read(image, id, key)) records.push(tenantQuota.value.record(owned, id, key));
+  if (valueOfTenant !== tenantQuota.value.read(image, id, key))
+    records.push(tenantQuota.value.record(valueOfTenant, id, key));
   if (replaced !== tenantQuota.replaced.read(image, id, key))
     records.push(tenantQuota.replaced.record(replaced, id, key));
   return records;

@@ -93,8 +93,8 @@ function* addPartitions(
   if (topic === undefined) {
     return apiError(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic-partition.");
   }
-  const isMirrored = mirroredTopicError(image, topic.id);
-  if (isMirrored !== undefined) return isMirrored;
+  const mirrorError = mirroredTopicError(image, topic.id);
+  if (mirrorError !== undefined) return mirrorError;
   const existing = topic.partitions.length;
   if (count === existing) {
     return apiError(KafkaError.INVALID_PARTITIONS, `Topic already has ${existing} partition(s).`);

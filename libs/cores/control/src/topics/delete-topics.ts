@@ -32,12 +32,12 @@ export function* deleteTopicsInSteps(
     ...request.topicNames.map((name) => ({ name, topicId: ZERO_UUID })),
     ...request.topics.map(({ name, topicId }) => ({ name, topicId })),
   ];
-  const counts = new Map<string, number>();
+  const mentionsByTopicId = new Map<string, number>();
   for (const each of wanted) {
     yield;
     const id = each.name === null ? each.topicId : image.topicsByName.get(each.name)?.id;
     if (id !== undefined && (each.name === null || mayUse(DELETE, each.name)))
-      counts.set(id, (counts.get(id) ?? 0) + 1);
+      mentionsByTopicId.set(id, (mentionsByTopicId.get(id) ?? 0) + 1);
   }
 
   const records: MetadataRecord[] = [];
@@ -63,7 +63,7 @@ export function* deleteTopicsInSteps(
   }
   return { records: records.concat(resolveDeletedDamage(image, records)), reply };
 
-  function deleted(each: WantedTopic, isTwice: boolean): DeletedTopic {
+  function deleted(each: WantedTopic, isDuplicate: boolean): DeletedTopic {
     const fail = (code: (typeof KafkaError)[keyof typeof KafkaError], message: string) => ({
       ...each,
       ...apiError(code, message),
@@ -76,14 +76,15 @@ export function* deleteTopicsInSteps(
     if (!byId && each.name === null) {
       return fail(KafkaError.INVALID_REQUEST, "Neither topic name nor id were specified.");
     }
-    if (isTwice) {
+    if (isDuplicate) {
       return fail(KafkaError.INVALID_REQUEST, byId ? "Duplicate topic id." : "Duplicate topic name.");
     }
     const topic = each.name === null ? image.topicsById.get(each.topicId) : image.topicsByName.get(each.name);
     const name = each.name ?? topic?.name;
     if (name !== undefined) {
       const mayDescribe = mayUse(DESCRIBE, name);
-      const isDenied = (topic !== undefined && !mayUse(DELETE, name)) || (!byId && !mayDescribe);
+      const isHiddenName = !byId && !mayDescribe;
+      const isDenied = (topic !== undefined && !mayUse(DELETE, name)) || isHiddenName;
       // Topic ids are not secret, but names are: a client that may not describe the topic does not learn its name.
       if (isDenied) return { ...each, name: byId && !mayDescribe ? null : name, ...topicDenied };
     }
@@ -92,12 +93,12 @@ export function* deleteTopicsInSteps(
         ? fail(KafkaError.UNKNOWN_TOPIC_ID, "This server does not host this topic ID.")
         : fail(KafkaError.UNKNOWN_TOPIC_OR_PARTITION, "This server does not host this topic-partition.");
     }
-    if ((counts.get(topic.id) ?? 0) > 1) {
+    if ((mentionsByTopicId.get(topic.id) ?? 0) > 1) {
       const message = "The provided topic name maps to an ID that was already supplied.";
       return { name: topic.name, topicId: topic.id, ...apiError(KafkaError.INVALID_REQUEST, message) };
     }
-    const isMirrored = mirroredTopicError(image, topic.id);
-    if (isMirrored !== undefined) return { name: topic.name, topicId: topic.id, ...isMirrored };
+    const mirrorError = mirroredTopicError(image, topic.id);
+    if (mirrorError !== undefined) return { name: topic.name, topicId: topic.id, ...mirrorError };
     if (!admit(topic.partitions.length)) return { name: topic.name, topicId: topic.id, ...quotaExceeded };
     for (const each of forgetMirroredTopic(image, topic.id)) records.push(each);
     for (const each of forgetRecordLosses(image, topic)) records.push(each);

@@ -24,6 +24,7 @@ const RETENTION_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
 /** In CreateTopics, this setting brings back a deleted topic. Its value is the topic's id, or `true` if there is only one. */
 export const UNDELETE_KEY = "moldau.undelete";
 
+/** Returns the grace period: the cluster-wide dynamic setting, else the controller's static one, else `otherwise`. */
 function retentionMsOf(image: MetadataImage, { deletedTopicRetentionMs }: ControlSettings, otherwise = 0): number {
   return Number(
     image.configs(ConfigResourceType.BROKER, "").get(RETENTION_KEY) ?? deletedTopicRetentionMs ?? otherwise,

@@ -57,13 +57,15 @@ export function* placeReplicas(
   }
   // Ties go to the first candidate, which must differ from topic to topic.
   const first = active.indexOf(assignments[0]?.[0] ?? -1);
+  // This step replaces replicas that share a machine or rack, where the active brokers allow it.
   yield* domains.spread(assignments, [...active.slice(first), ...active.slice(0, first)]);
   return { assignments };
 }
 
 /**
- * The brokers of a rack in rotation. In each round, the rack gets the leader or a follower first. These two cases rotate separately:
- * otherwise the same brokers would always lead if there are as many racks as brokers in a rack.
+ * The brokers of a rack in rotation. A round is the placement of one partition, and uses each broker at most once. The first
+ * broker that a rack gives in a round is either the leader or a follower. These two cases rotate separately: otherwise the
+ * same brokers would always lead if there are as many racks as brokers in a rack.
  */
 class Ring {
   private round = -1;
@@ -107,6 +109,7 @@ interface Rack {
   inactive: Ring;
 }
 
+/** Places one partition after another. `offset` is the rack that is asked for the next leader first. */
 class Racks {
   readonly total: number = 0;
   readonly active: number = 0;

@@ -163,6 +163,7 @@ export function cancellationOf(
   return { targetReplicas, targetIsr, targetAdding: [], targetRemoving: [] };
 }
 
+/** Returns the change that cancels a reassignment, or an error if that could lose records and the topic forbids unclean elections. */
 function cancelled(
   image: MetadataImage,
   settings: ReassignmentSettings,
@@ -176,17 +177,15 @@ function cancelled(
   const { targetReplicas, targetIsr } = requested;
   const [first] = targetReplicas;
   if (targetIsr.length > 0 || first === undefined) return requested;
-  // Without a leader, an adding replica may be the only complete one, unless a replica that stays is in the ELR.
-  if (
-    partition.isr.length === 0 &&
-    (partition.adding.length === 0 || partition.elr.some((id) => targetReplicas.includes(id)))
-  )
-    return requested;
+  // With an empty ISR, an adding replica may be the only complete one, unless a replica that stays is in the ELR.
+  const losesNoRecords = partition.adding.length === 0 || partition.elr.some((id) => targetReplicas.includes(id));
+  if (partition.isr.length === 0 && losesNoRecords) return requested;
   if (!uncleanElectionEnabled(image, settings, topic.name)) {
     const message = `Unable to revert partition assignment for ${topic.name}:${partition.partition} because it would require an unclean leader election.`;
     return apiError(KafkaError.INVALID_REPLICA_ASSIGNMENT, message);
   }
   if (partition.isr.length === 0) return requested;
+  // Only adding replicas are in sync, so the first replica that stays takes over without their latest records.
   return { ...requested, targetIsr: [first], targetRecoveryState: LeaderRecoveryState.RECOVERING };
 }
 

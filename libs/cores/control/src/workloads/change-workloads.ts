@@ -1,5 +1,8 @@
-// Stores changes of workload records. Every process keeps these records in memory, and any user with a group can add some, so
-// their size is limited for the cluster and for each owner.
+/**
+ * Stores changes of workload records. Such a record describes a connector, query, streams application or queue, with its
+ * topics and its incidents. Every process keeps these records in memory, and any user with a group can add some, so their size
+ * is limited for the cluster and for each owner.
+ */
 import { KafkaError } from "@moldau/base";
 import {
   isRunBy,
@@ -60,6 +63,7 @@ export function changeWorkloads(
     return excess <= 0;
   }
 
+  // The gateway authorized each change against `checkedOwner`, which may have changed since.
   for (const { workload, checkedOwner } of changes) {
     const owner = records.get(workloadKeyOf(workload))?.owner ?? author.principal;
     if (checkedOwner === undefined || owner === checkedOwner || owner === author.principal) continue;
@@ -103,7 +107,8 @@ export function resolveDeletedDamage(image: MetadataImage, removals: readonly Me
 
 function isDispensable(record: WorkloadRecord): boolean {
   const { kind, target } = record;
-  const hasEnded = target === "retired" || (target === "stopped" && (kind === "streams" || kind === "queue"));
+  const endsWhenStopped = kind === "streams" || kind === "queue";
+  const hasEnded = target === "retired" || (target === "stopped" && endsWhenStopped);
   return hasEnded && openIncidentsOf(record).length === 0;
 }
 
