@@ -2,6 +2,7 @@ import nx from "@nx/eslint-plugin";
 import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
 import { commentSubject } from "./tools/build/workspace/comment-subject.mjs";
+import { mixedCondition } from "./tools/build/workspace/mixed-condition.mjs";
 import { noInternals } from "./tools/build/workspace/no-internals.mjs";
 import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.mjs";
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
@@ -130,9 +131,13 @@ export default tseslint.config(
     ignores: ["**/*.spec.ts", "**/testing/**", "**/bench/**"],
     plugins: {
       timers: { rules: { "timer-length": timerLength } },
-      clarity: { rules: { "no-push-in-condition": noPushInCondition } },
+      clarity: { rules: { "no-push-in-condition": noPushInCondition, "mixed-condition": mixedCondition } },
     },
-    rules: { "timers/timer-length": "error", "clarity/no-push-in-condition": "error" },
+    rules: {
+      "timers/timer-length": "error",
+      "clarity/no-push-in-condition": "error",
+      "clarity/mixed-condition": "error",
+    },
   },
   {
     files: ["{libs,apps}/**/*.ts"],

@@ -20,12 +20,13 @@ function linesNamed(code: string): Record<string, number[]> {
     spread: linesOf("moldau/spread-last"),
     timers: linesOf("timers/timer-length"),
     push: linesOf("clarity/no-push-in-condition"),
+    mixed: linesOf("clarity/mixed-condition"),
     tools: linesOf("layout/no-tools"),
     internals: linesOf("runtime/no-internals"),
   };
 }
 
-it("report keys added after a spread, timers that may be too long, paths into tools, conditions that change a list, and internals of Node", () => {
+it("report keys added after a spread, timers that may be too long, paths into tools, conditions that change a list or mix many cases, and internals of Node", () => {
   const code = [
     `export const known = { a: 1, b: 2 };`,
     `export const gains = { ...known, c: 3 };`,
@@ -51,12 +52,15 @@ it("report keys added after a spread, timers that may be too long, paths into to
     `export const addIf = (list: number[]) => { if (list.length < 9) list.push(1); };`,
     `export const handle = (socket: object) => Reflect.get(socket, "_handle");`,
     `export const tune = async () => (await import("node:v8")).setFlagsFromString("--no-opt");`,
+    `export const mixes = (a: boolean, b: boolean, c: boolean, d: boolean) => a && !(b || (c && d));`,
+    `export const plain = (a: boolean, b: boolean, c: boolean, d: boolean) => [a && b && c && d, a && (b || c)];`,
   ];
   expect(linesNamed(code.join("\n"))).toEqual({
     spread: [2, 3],
     timers: [12, 13, 14, 15, 16],
     tools: [20],
     push: [21],
+    mixed: [25],
     internals: [23, 24],
   });
 }, 120_000);
