@@ -29,7 +29,6 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   const unmasked = unmaskConfig(given, stored, await herder.runtime.secretKeys(stored));
   if (unmasked.problem) return { config: given, resolved: { properties: given }, problems: [unmasked.problem] };
   const { restoredKeys } = unmasked;
-  // As in Kafka, the other clients of an administrator's connector have the worker's credentials.
   const isAdministrator = await permissions.isAdministrator();
   // A connector has a producer, a consumer and an admin client. Credentials that a caller gives for one apply to all three.
   // For an administrator, the others keep the worker's credentials, as in Kafka.
