@@ -210,8 +210,8 @@ class Postgresql implements Database {
   }
 
   /**
-   * Returns the table's unique indexes, its parents if it is a partition (`lineage`), and whether it has foreign keys or
-   * triggers.
+   * Returns the table's unique indexes, its OID and those of the tables of which it is a partition (`lineage`), and whether it
+   * has foreign keys or triggers.
    */
   async ties(table: TableName): Promise<Ties> {
     const [ties] = await this.objects<Ties>(`
