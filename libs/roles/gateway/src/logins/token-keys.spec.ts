@@ -1,6 +1,6 @@
 import { generateKeyPairSync, type KeyPairKeyObjectResult, sign } from "node:crypto";
 import { once } from "node:events";
-import { createServer, type Server } from "node:http";
+import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { until } from "@moldau/e2e-support";
 import { readToken, type SignedToken } from "@moldau/sasl";
@@ -9,6 +9,9 @@ import { keyUrl, TokenKeys } from "./token-keys";
 
 const encode = (value: unknown) => Buffer.from(JSON.stringify(value)).toString("base64url");
 const pair = () => generateKeyPairSync("ec", { namedCurve: "P-256" });
+
+/** Only a test that expects this limit to pass sets a shorter one. */
+const LOGIN_WAIT_MS = 60_000;
 
 let provider: Server;
 let requests: number;
@@ -30,7 +33,7 @@ function tokenOf(kid: string, { privateKey }: KeyPairKeyObjectResult): SignedTok
   return readToken(`${signed}.${signature.toString("base64url")}`) as SignedToken;
 }
 
-function open(loginWaitMs = 2_000, refreshMs = 3_600_000): TokenKeys {
+function open(loginWaitMs = LOGIN_WAIT_MS, refreshMs = 3_600_000): TokenKeys {
   const { port } = provider.address() as AddressInfo;
   return (keys = new TokenKeys({
     url: new URL(`http://127.0.0.1:${port}/keys`),
@@ -113,10 +116,21 @@ it("a new key is not rejected while the provider is slow or down, and known keys
 it("the last key can be withdrawn", async () => {
   const only = pair();
   publish({ only });
-  open(2_000, 50);
+  open(LOGIN_WAIT_MS, 50);
   expect(await keys.hasSigned(tokenOf("only", only))).toBe(true);
   publish({});
   await until(async () => !(await keys.hasSigned(tokenOf("only", only)).catch(() => true)));
+});
+
+it("ends a pending fetch when it is stopped, and logs nothing", async () => {
+  publish({ only: pair() });
+  delay = new Promise(() => undefined);
+  open();
+  const [request] = (await once(provider, "request")) as [IncomingMessage];
+  const closed = once(request.socket, "close");
+  keys.stop();
+  await closed;
+  expect(warnings).toEqual([]);
 });
 
 it("keys come from encrypted connections, files, or this machine", () => {

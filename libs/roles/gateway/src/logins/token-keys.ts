@@ -40,7 +40,7 @@ export class TokenKeys {
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private fetchStartedMs = -Infinity;
-  private isStopped = false;
+  private readonly stopping = new AbortController();
 
   constructor(private readonly options: TokenKeysOptions) {
     void this.refresh();
@@ -69,8 +69,9 @@ export class TokenKeys {
     return found === "valid";
   }
 
+  /** Also ends a pending fetch, whose failure would otherwise be logged after the gateway has stopped. */
   stop(): void {
-    this.isStopped = true;
+    this.stopping.abort();
     clearTimeout(this.timer);
   }
 
@@ -88,19 +89,21 @@ export class TokenKeys {
     const { url, refreshMs, retryMs, retryMsMax, clock, log } = this.options;
     clearTimeout(this.timer);
     this.fetchStartedMs = clock.monotonicMs();
+    const { signal } = this.stopping;
     let nextMs = refreshMs;
     try {
-      this.keys = readKeySet(await textAt(url));
+      this.keys = readKeySet(await textAt(url, signal));
       if (this.keys.length === 0)
         log.warn({ url: url.href }, "the key set has no signing key: all tokens are rejected");
       this.failures = 0;
       this.resolveFirstKeys();
     } catch (error) {
+      if (signal.aborted) return;
       nextMs = backoffMs({ firstMs: retryMs, maxMs: retryMsMax }, this.failures++, Math.random());
       const reason = (error as Error).message;
       log.warn({ url: url.href, reason }, "the keys that sign tokens cannot be fetched");
     }
-    if (this.isStopped) return;
+    if (signal.aborted) return;
     this.timer = setTimeout(() => void this.refresh(), timerMs(nextMs)).unref();
   }
 
@@ -109,12 +112,13 @@ export class TokenKeys {
   }
 }
 
-async function textAt(url: URL): Promise<string> {
+async function textAt(url: URL, signal: AbortSignal): Promise<string> {
   if (url.protocol === "file:") return readFile(url, "utf8");
   const { fetchText } = await import("@moldau/http-client");
   const { status, text } = await fetchText({
     method: "GET",
     url,
+    signal,
     timeoutMs: FETCH_MS_MAX,
     responseBytesMax: BYTES_MAX,
   });
