@@ -58,6 +58,7 @@ async function run(session: Session, topics: readonly string[], options: Options
   }
   const configs = parseConfigs(options.config ?? []);
   const results: { name: string; created: boolean }[] = [];
+  const existing = new Set<string>();
   await session.withAdmin(async (admin) => {
     for (const name of topics) {
       try {
@@ -74,6 +75,7 @@ async function run(session: Session, topics: readonly string[], options: Options
         results.push({ name, created: !options.dryRun });
       } catch (error) {
         if (!options.ifNotExists || !hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+        existing.add(name);
         results.push({ name, created: false });
       }
     }
@@ -84,7 +86,7 @@ async function run(session: Session, topics: readonly string[], options: Options
       results
         .map(({ name, created }) => {
           if (created) return `created topic ${name}`;
-          return options.dryRun ? `topic ${name} could be created` : `topic ${name} exists`;
+          return existing.has(name) ? `topic ${name} exists` : `topic ${name} could be created`;
         })
         .join("\n"),
   });
