@@ -52,7 +52,7 @@ function definitionOf(parsed: Statement, types: ReadonlyMap<string, DataType>): 
     const remedy =
       parsed.kind === "createConnector" ? "Declare a KafkaConnector instead." : "Run other statements with moldau sql.";
     throw new SqlError(
-      `Only CREATE STREAM, CREATE TABLE, CREATE TYPE and INSERT INTO … SELECT declare a state. ${remedy}`,
+      `Only CREATE STREAM, CREATE TABLE, CREATE TABLES FROM CAPTURE, CREATE VIEW, CREATE TYPE and INSERT INTO … SELECT declare a state. ${remedy}`,
     );
   }
   const properties = parsed.properties.toSorted((a, b) => (a.name.text < b.name.text ? -1 : 1));
