@@ -114,6 +114,9 @@ describe("groups of the consumer protocol", () => {
     cluster.write([record("RemoveTopicRecord", { topicId: PAYMENTS_ID })]);
     const shrunk = await beat(one, { memberEpoch: 2, topicPartitions: null });
     expect(shrunk.assignment?.topicPartitions).toMatchObject([{ topicId: ORDERS_ID, partitions: [0, 1] }]);
+    // The thread may also reject an expression more slowly than a heartbeat waits.
+    const invalid = { groupId: "third", subscribedTopicNames: null, subscribedTopicRegex: "a(b" };
+    await until(async () => (await join(one, invalid)).errorCode !== KafkaError.NONE);
     const wrong = await beat(one, { memberEpoch: 2, subscribedTopicRegex: "a(b" });
     expect(wrong.errorCode).toBe(KafkaError.INVALID_REGULAR_EXPRESSION);
   });

@@ -1,6 +1,6 @@
 import { type AddressInfo, createServer, type Server } from "node:net";
 import { KafkaError } from "@moldau/base";
-import { quietPeriod } from "@moldau/e2e-support";
+import { quietPeriod, useStallFreeTime } from "@moldau/e2e-support";
 import { framed, FrameReader } from "@moldau/net";
 import {
   Reader,
@@ -12,6 +12,8 @@ import {
 } from "@moldau/protocol";
 import { calls } from "./calls";
 import { Connection } from "./connection";
+
+useStallFreeTime();
 
 // A node that knows ApiVersions up to 2 and Metadata up to 7, as Kafka 2.1 does.
 

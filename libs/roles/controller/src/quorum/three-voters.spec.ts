@@ -1,11 +1,13 @@
 import { mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { encodeRaftMessage } from "@moldau/raft";
 import { NotLeaderError, SupersededError } from "./quorum";
 import { inspectQuorum, reinstateVoter } from "./recover-majority";
 import { bytes, FakeCluster, text, type FakeNode } from "./testing/fake-cluster";
+
+useStallFreeTime();
 
 let directory: string;
 let cluster: FakeCluster;

@@ -6,6 +6,7 @@ describe("TopicExpressions", () => {
   const matcher = new Matcher((error) => {
     throw error;
   });
+  afterEach(() => void jest.useRealTimers());
   afterAll(() => matcher.stop());
 
   it("updates the matches of an expression when topics change", async () => {
@@ -20,6 +21,8 @@ describe("TopicExpressions", () => {
     await until(() => changes === 2);
     expect(expressions.matching("pay.*|re.*")).toEqual({ topics: ["returns"] });
 
+    // On the real clock, `known` waits for the thread for only a second.
+    jest.useFakeTimers();
     // The thread knows the current topics.
     await expressions.known(".*");
     expect(expressions.matching(".*")).toEqual({ topics: ["orders", "others", "returns"] });

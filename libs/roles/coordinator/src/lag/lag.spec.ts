@@ -12,10 +12,12 @@ describe("the lag of groups", () => {
     await commit(one, "billing", 60);
     await commit(one, "audit", 100);
     const asked = cluster.offsetsAsked.length;
-    await until(() => cluster.offsetsAsked.length > asked + 1);
-    const latest = cluster.offsetsAsked.findLast(
-      ({ partitions }) => !partitions[0]!.markersMax && !partitions[0]!.writtenOffset,
-    )!;
+    const endRequests = () =>
+      cluster.offsetsAsked
+        .slice(asked)
+        .filter(({ partitions }) => !partitions[0]!.markersMax && !partitions[0]!.writtenOffset);
+    // The lag in seconds counts from the first measurement, so it is 0 within that millisecond.
+    const latest = await until("a second measurement", () => endRequests()[1]);
     expect(latest.partitions).toEqual([{ topicId: ORDERS_ID, partition: 0, currentLeaderEpoch: 0, timestamp: -1 }]);
 
     const text = await cluster.telemetry.metrics.render();

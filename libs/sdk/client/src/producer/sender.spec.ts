@@ -22,7 +22,7 @@ interface Got {
 type Answer = Partial<ProduceResponsePartitionProduceResponse> | "lost";
 
 class FakeCluster implements ProduceCluster {
-  timeoutMs = 2_000;
+  timeoutMs = 30_000;
   readonly signal = new AbortController().signal;
   readonly told: ClientEvent[] = [];
   readonly events = new Events((event) => this.told.push(event));
