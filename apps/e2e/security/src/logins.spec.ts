@@ -13,6 +13,8 @@ import { startCluster, type TestCluster } from "@moldau/testkit";
 const { publicKey, privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const keysFile = join(tmpdir(), `moldau-keys-${process.pid}.json`);
 const provider = "https://issuer.example";
+/** Without retries, each connection attempt must succeed, and kafkajs gives it only a second by default. */
+const singleAttempt = { retry: { retries: 0 }, connectionTimeout: 30_000 };
 
 let cluster: TestCluster;
 let port: number;
@@ -54,7 +56,7 @@ afterAll(async () => {
 /** The topics that a client with this login sees. */
 async function topicsFor(sasl: SASLOptions): Promise<string[]> {
   const brokers = [`127.0.0.1:${port}`];
-  const kafka = new Kafka({ clientId: "spec", brokers, logLevel: logLevel.NOTHING, sasl, retry: { retries: 0 } });
+  const kafka = new Kafka({ clientId: "spec", brokers, logLevel: logLevel.NOTHING, sasl, ...singleAttempt });
   const admin = kafka.admin();
   try {
     await admin.connect();
@@ -127,7 +129,7 @@ it("a producer renews its login while it sends", async () => {
     sasl: { mechanism: "scram-sha-256", username: "jürgen,=", password: "päss,word=" },
     // It renews its login after a little more than a second, and has the rest of the session for that.
     reauthenticationThreshold: 8_800,
-    retry: { retries: 0 },
+    ...singleAttempt,
   });
   const producer = kafka.producer();
   await producer.connect();

@@ -1,6 +1,8 @@
-import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { framed } from "./frame-reader";
 import { Client, deferred, serve } from "./testing/serve";
+
+useStallFreeTime();
 
 describe("hostile clients", () => {
   it.each([

@@ -1,7 +1,9 @@
-import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { createKafkaServer } from "./kafka-server";
 import { framed } from "./frame-reader";
 import { Client, deferred, nextSweep, serve } from "./testing/serve";
+
+useStallFreeTime();
 
 describe("requests and answers", () => {
   it("are handled one after the other, each when the one before it is answered", async () => {

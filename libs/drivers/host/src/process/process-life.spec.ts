@@ -88,8 +88,12 @@ it("ends with status 1 when the stop takes longer than its grace period", async 
 });
 
 it("lets a stop continue for as long as it makes progress", async () => {
-  const stop = `() => new Promise((resolve) => (setInterval(life.noteStopProgress, 5), setTimeout(resolve, 900)))`;
-  const { child, said, ended } = run(`process.send("ready"); return { stop: ${stop} };`, 400);
+  // The interval starts before the stop, so it is always due before the limit, even in a process that was paused.
+  const start = `
+    setInterval(life.noteStopProgress, 5);
+    process.send("ready");
+    return { stop: () => new Promise((resolve) => setTimeout(resolve, 900)) };`;
+  const { child, said, ended } = run(start, 400);
   await said();
   child.kill("SIGTERM");
   expect(await ended).toBe(0);

@@ -1,9 +1,12 @@
 import { randomBytes } from "node:crypto";
 import { connect } from "node:net";
 import { AppendPartition, AppendRequest, BrokerDefinition } from "@moldau/contracts";
+import { useStallFreeTime } from "@moldau/e2e-support";
 import { type ClusterTls, createPeers, createServiceRegistry, noContext, startRpcServer } from "@moldau/rpc";
 import { type CertificateAndKey, createAuthority } from "@moldau/tls";
 import { clusterTls } from "../testing/certificates";
+
+useStallFreeTime();
 
 // Bulk lanes in a cluster with certificates. The rpc room tests the rest, and cannot make certificates.
 

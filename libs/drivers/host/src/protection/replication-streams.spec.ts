@@ -1,7 +1,10 @@
 import { randomBytes } from "node:crypto";
+import { useStallFreeTime } from "@moldau/e2e-support";
 import { createPeers, createServiceRegistry, type RoleName, startRpcServer, type StreamSender } from "@moldau/rpc";
 import { type CertificateAndKey, createAuthority } from "@moldau/tls";
 import { clusterTls } from "../testing/certificates";
+
+useStallFreeTime();
 
 // Replication streams in a cluster with certificates. The rpc package tests the rest, and cannot create certificates.
 

@@ -222,7 +222,9 @@ it("a node cannot speak in the name of another, nor for a role that it does not 
       issuer: "CN=cluster",
       expires: expect.any(String),
     };
-    expect(refusals[0]).toMatchObject({ by, certificate });
+    // The server may also have rejected a last attempt of the previous test's caller.
+    const noted = refusals.find(({ reason }) => reason.includes("claims to come from node 7"));
+    expect(noted).toMatchObject({ by, certificate });
   }
   expect(called).toEqual([]);
 });
