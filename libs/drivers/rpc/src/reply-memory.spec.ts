@@ -1,9 +1,12 @@
 import { BrokerDefinition, ReadReply, ReadRequest } from "@moldau/contracts";
 import { simulateDelay, until } from "@moldau/e2e-support";
+import { messageMemory } from "./pipe/message-memory";
 import { createServiceRegistry } from "./registry";
 import { type Service } from "./service";
 import { peersTo, serve } from "./testing/served-peers";
 import { broker, context } from "./testing/services";
+
+afterEach(() => jest.restoreAllMocks());
 
 it("frees the memory of a reply once gRPC has copied it, never before", async () => {
   const services = createServiceRegistry();
@@ -31,6 +34,9 @@ it("frees the memory of a reply once gRPC has copied it, never before", async ()
 });
 
 it("reuses the memory of a large reply only after the caller has freed it", async () => {
+  // A pool that other tests have filled drops returned buffers, and so does its periodic shrinking.
+  while (messageMemory.idleBytes > 0) messageMemory.shrink();
+  jest.spyOn(messageMemory, "shrink").mockReturnValue(undefined);
   const services = createServiceRegistry();
   const empty = ReadReply.decode(Uint8Array.of(0x0a, 0)).partitions[0]!;
   const read: Service<typeof BrokerDefinition>["read"] = async (request) => ({

@@ -1,9 +1,11 @@
 import { AppendReply, BrokerDefinition } from "@moldau/contracts";
 import { connect as http2Connect, type Settings } from "node:http2";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { createServiceRegistry } from "./registry";
 import { append, offsetReply, peersTo, serve } from "./testing/served-peers";
 import { broker, context, deferred } from "./testing/services";
+
+useStallFreeTime();
 
 describe("the server", () => {
   it("has its HTTP/2 windows raised, for each stream and for the connection", async () => {

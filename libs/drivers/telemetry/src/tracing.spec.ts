@@ -81,7 +81,7 @@ describe("an OTLP collector", () => {
   const collect = async (
     spans: number,
     answer: (response: ServerResponse, key: unknown) => void,
-    variables: Record<string, string> = {},
+    { variables = {}, shutdownSlowdown = 1 }: { variables?: Record<string, string>; shutdownSlowdown?: number } = {},
   ) => {
     const received: Record<string, string> = {};
     const receiver = createServer((request, response) => {
@@ -100,7 +100,8 @@ describe("an OTLP collector", () => {
       join(__dirname, "testing/export-to-collector.ts"),
     ];
     const env = { ...process.env, OTEL_EXPORTER_OTLP_HEADERS: "api-key=secret", ...variables };
-    const run = await promisify(execFile)(process.execPath, [...program, endpoint, String(spans)], { env });
+    const args = [endpoint, String(spans), String(shutdownSlowdown)];
+    const run = await promisify(execFile)(process.execPath, [...program, ...args], { env });
     receiver.closeAllConnections();
     receiver.close();
     return { received, lines: run.stdout.trim().split("\n") };
@@ -113,7 +114,7 @@ describe("an OTLP collector", () => {
     const { received, lines } = await collect(
       2,
       (response, key) => response.writeHead(key === "secret" ? 200 : 401).end("{}"),
-      variables,
+      { variables, shutdownSlowdown: 30 },
     );
     const [request, append] = lines.slice(-2).map(parseTraceparent);
     expect(append!.traceId).toBe(request!.traceId);

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName } from "@moldau/base";
 import { eventually, quietPeriod, until } from "@moldau/e2e-support";
@@ -132,7 +132,7 @@ it("serves the other directories when one fails", async () => {
   expect(before.map(([, partitions]) => partitions!.length)).toEqual([1, 1]);
   const [[, [kept]], [, [lost]]] = before as [[string, [number]], [string, [number]]];
   const waiting = read(1, topic, { partition: lost, fetchOffset: 1, maxWaitMs: 20_000 });
-  rmSync(directories[1]!, { recursive: true });
+  renameSync(directories[1]!, cluster.directory("gone"));
   writeFileSync(directories[1]!, "no directory");
   expect(await waiting).toBe("KAFKA_STORAGE_ERROR");
   expect(await append(1, topic, batch(["b"]), { partition: lost })).toMatch(/^KAFKA_STORAGE_ERROR/);

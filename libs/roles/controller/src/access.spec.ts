@@ -27,6 +27,8 @@ beforeAll(async () => {
   cluster = new RoleCluster([201], directory, {
     "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
     "super.users": "User:root",
+    // The broker sends no heartbeats.
+    "broker.session.timeout.ms": "3600000",
   });
   await cluster.start(201);
   node = await cluster.active();

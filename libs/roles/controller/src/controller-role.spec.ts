@@ -34,7 +34,8 @@ afterEach(async () => {
 });
 
 function clusterOf(ids: number[], config: Record<string, string> = {}, clock?: Clock): RoleCluster {
-  const cluster = new RoleCluster(ids, directory, config, clock);
+  // The nodes of these tests send no periodic heartbeats.
+  const cluster = new RoleCluster(ids, directory, { "broker.session.timeout.ms": "3600000", ...config }, clock);
   clusters.push(cluster);
   return cluster;
 }

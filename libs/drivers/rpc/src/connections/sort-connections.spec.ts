@@ -1,10 +1,12 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { connect as tlsConnect } from "node:tls";
-import { until } from "@moldau/e2e-support";
+import { until, useStallFreeTime } from "@moldau/e2e-support";
 import fc from "fast-check";
 import { protocolsOffered } from "./client-hello";
 import { sortConnection } from "./sort-connections";
+
+useStallFreeTime();
 
 it.each([
   ["PRI * HTTP/2.0", "peer"],

@@ -1,4 +1,4 @@
-import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { readdirSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName, type NodeId, type Uuid } from "@moldau/base";
 import { eventually } from "@moldau/e2e-support";
@@ -188,7 +188,7 @@ describe("a replica that moves between log directories", () => {
     expect(await alter(b, { topicName: "t".repeat(240) })).toBe("INVALID_TOPIC_EXCEPTION");
     expect(await alter(b, { partition: 7 })).toBe("REPLICA_NOT_AVAILABLE");
     expect(await alter(a)).toBe("NONE");
-    rmSync(b, { recursive: true });
+    renameSync(b, cluster.directory("gone"));
     writeFileSync(b, "no directory");
     await cluster.nodes
       .get(1)!

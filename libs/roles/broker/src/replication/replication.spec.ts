@@ -1,4 +1,4 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { renameSync, writeFileSync } from "node:fs";
 import { KafkaError } from "@moldau/base";
 import { eventually, quietPeriod, simulateDelay, useStallFreeTime } from "@moldau/e2e-support";
 import { record } from "@moldau/metadata";
@@ -70,7 +70,7 @@ describe("three brokers", () => {
     const lost = dirs.find(({ path }) => path === directories[1])!.replicas[0]!.partition;
     cluster.elect(topic, lost, 1);
     expect(await append(1, topic, batch(["a"]), { partition: lost })).toBe(0);
-    rmSync(directories[1]!, { recursive: true });
+    renameSync(directories[1]!, cluster.directory("gone"));
     writeFileSync(directories[1]!, "no directory");
     await append(1, topic, batch(["b"]), { partition: lost, acks: 1 });
     // Open files still work when their directory is gone: the next checkpoint notices it.

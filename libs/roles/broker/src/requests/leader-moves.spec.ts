@@ -1,7 +1,9 @@
 import { KafkaError, type Uuid } from "@moldau/base";
-import { simulateDelay } from "@moldau/e2e-support";
+import { simulateDelay, useStallFreeTime } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
 import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
+
+useStallFreeTime();
 
 let cluster: TestCluster;
 let topicId: Uuid;

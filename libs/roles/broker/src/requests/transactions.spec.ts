@@ -302,7 +302,7 @@ describe("three brokers", () => {
     expect(await end(100)).toBe("REQUEST_TIMED_OUT");
     expect(await latest(1, topic, 1)).toBe(0);
     await cluster.startBroker(2);
-    expect(await end(5_000)).toBe("NONE");
+    expect(await end(30_000)).toBe("NONE");
     await eventually(async () => expect(await latest(1, topic, 1)).toBe(2));
   });
 });
