@@ -1,9 +1,12 @@
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
-import { freePort } from "@moldau/e2e-support";
+import { freePort, useStallFreeTime } from "@moldau/e2e-support";
 import { run } from "../run";
 import { FakeCluster } from "../testing/fake-cluster";
 import { fakeTerminal } from "../testing/fake-terminal";
+
+// A completion has only 1.2 s, in which it also loads the registry's client.
+useStallFreeTime();
 
 /** What a registry of Confluent's kind answers, by request. */
 const answers: Record<string, [status: number, body: unknown]> = {

@@ -1,4 +1,12 @@
-import { type Consumer, type ConsumerOptions, createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { KafkaError } from "@moldau/base";
+import {
+  type Consumer,
+  type ConsumerOptions,
+  createAdmin,
+  createConsumer,
+  createProducer,
+  createTransactionalProducer,
+} from "@moldau/client";
 import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -7,7 +15,9 @@ useStallFreeTime();
 // What a program, or the world around it, does to the client unexpectedly.
 
 let cluster: TestCluster;
-beforeAll(async () => (cluster = await startCluster({ brokers: 1 })));
+beforeAll(async () => {
+  cluster = await startCluster({ brokers: 1, config: { "transaction.state.log.num.partitions": "1" } });
+});
 afterAll(() => cluster.stop());
 
 async function withAdmin<T>(work: (admin: ReturnType<typeof createAdmin>) => Promise<T>): Promise<T> {
@@ -122,6 +132,53 @@ it("each send ends in time while the cluster is away, also those that wait for r
   expect(Math.min(...ends)).toBeGreaterThan(0);
   expect(Math.max(...ends)).toBeLessThan(4 * timeoutMs);
   await producer.close();
+});
+
+it.each([
+  { version: 2, type: "upgrade" as const },
+  { version: 1, type: "safe_downgrade" as const },
+])("a transaction of version $version that takes too long is aborted by its coordinator", async ({ version, type }) => {
+  const topic = `slow-${version}`;
+  await using admin = createAdmin({ bootstrap: cluster.bootstrap });
+  const hasVersion = async (): Promise<boolean> => {
+    const { finalized } = await admin.describeFeatures();
+    return finalized.find(({ name }) => name === "transaction.version")?.max === version;
+  };
+  if (!(await hasVersion())) await admin.updateFeatures([{ name: "transaction.version", level: version, type }]);
+  await until("the nodes have the version", hasVersion);
+  await admin.createTopic({ name: topic, partitions: 1 });
+  const complete = () =>
+    until("the markers are written", async () => {
+      const [transaction] = await admin.describeTransactions([topic]);
+      return transaction!.state.startsWith("Complete");
+    });
+
+  await using producer = createTransactionalProducer({
+    bootstrap: cluster.bootstrap,
+    transactionalId: topic,
+    transactionTimeoutMs: 500,
+  });
+  await producer.beginTransaction();
+  await producer.send({ topic, value: "never" });
+  await complete();
+  await expect(producer.send({ topic, value: "late" })).rejects.toMatchObject({ remedy: "abort" });
+  // The coordinator has raised the epoch. In v2 the producer's abort returns the new one; in v1 the producer cannot distinguish
+  // this from being fenced by another producer.
+  if (version === 2) {
+    await producer.abortTransaction();
+    await producer.beginTransaction();
+    await producer.send({ topic, value: "again" });
+    await producer.commitTransaction();
+    await complete();
+  } else {
+    await expect(producer.abortTransaction()).rejects.toMatchObject({
+      code: KafkaError.PRODUCER_FENCED,
+      remedy: "close",
+    });
+  }
+  const options = { bytesMax: 1 << 20, isolation: "read_committed" } as const;
+  const { records } = await admin.readRecords({ topic, partition: 0, offset: 0 }, options);
+  expect([...records].map(({ value }) => String(value))).toEqual(version === 2 ? ["again"] : []);
 });
 
 it("a member hears of new partitions without waiting for its next heartbeat", async () => {

@@ -36,9 +36,9 @@ afterEach(async () => {
   await Promise.all(open.splice(0).map((client) => client.close().catch(() => undefined)));
 });
 
-function transactional(transactionalId: string, transactionTimeoutMs?: number): TransactionalProducer {
+function transactional(transactionalId: string): TransactionalProducer {
   const { bootstrap } = cluster;
-  const producer = createTransactionalProducer({ bootstrap, transactionalId, transactionTimeoutMs });
+  const producer = createTransactionalProducer({ bootstrap, transactionalId });
   open.push(producer);
   return producer;
 }
@@ -172,30 +172,6 @@ describe.each([
     await expect(offsets).rejects.toMatchObject({ remedy: "close" });
     await Promise.all([zombie.close(), fault.clear()]);
     expect(await sent).toBe("failed");
-  });
-
-  it("a transaction that takes too long is aborted by its coordinator", async () => {
-    const topic = await createTopic(name("slow"), 1);
-    const producer = transactional(name("slow"), 500);
-    await producer.beginTransaction();
-    await producer.send({ topic, value: "never" });
-    await complete(name("slow"));
-    await expect(producer.send({ topic, value: "late" })).rejects.toMatchObject({ remedy: "abort" });
-    // The coordinator has raised the epoch. In v2 the producer's abort returns the new one; in v1 the producer cannot distinguish
-    // this from being fenced by another producer.
-    if (version === 2) {
-      await producer.abortTransaction();
-      await producer.beginTransaction();
-      await producer.send({ topic, value: "again" });
-      await producer.commitTransaction();
-      await complete(name("slow"));
-    } else {
-      await expect(producer.abortTransaction()).rejects.toMatchObject({
-        code: KafkaError.PRODUCER_FENCED,
-        remedy: "close",
-      });
-    }
-    expect(await read(topic, "read_committed")).toEqual(version === 2 ? ["again"] : []);
   });
 
   it("a transaction survives a restart of its coordinator and leaders", async () => {

@@ -2,8 +2,11 @@
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { createProducer } from "@moldau/client";
-import { eventually } from "@moldau/e2e-support";
+import { eventually, useStallFreeTime } from "@moldau/e2e-support";
 import { type Site, startTwoClusters } from "./two-clusters";
+
+// A promotion after a cut-over is declined if its drain takes more than 1.6 s.
+useStallFreeTime();
 
 const launcher = join(__dirname, "../../../cli/bin/moldau.cjs");
 let source: Site;

@@ -1,9 +1,11 @@
 import { KafkaError } from "@moldau/base";
 import { createProducer, createTransactionalProducer } from "@moldau/client";
-import { eventually, until } from "@moldau/e2e-support";
+import { eventually, until, useStallFreeTime } from "@moldau/e2e-support";
 import { buildBatch } from "@moldau/record-batch";
 import { type Site, startTwoClusters } from "./two-clusters";
 
+// A promotion after a cut-over is declined if its drain takes more than 1.6 s.
+useStallFreeTime();
 jest.setTimeout(90_000);
 
 let source: Site, target: Site;
