@@ -96,7 +96,7 @@ it("kafkajs loses no record if a bootstrap port stands in for several brokers", 
   await admin.createTopic({ name: "orders", assignments: [[1], [2], [3]] });
   await admin.close();
 
-  const kafka = new Kafka({ brokers, logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({ brokers, connectionTimeout: 30_000, logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
   const partitions = [0, 1, 2];
@@ -208,7 +208,7 @@ it("a gateway that joins takes clients over, and gives them back when it stops, 
   const consumer = createConsumer({ bootstrap, groupId: "readers", offsetReset: "earliest" });
   await consumer.subscribe(["orders"]);
   const errors: unknown[] = [];
-  const kafka = new Kafka({ brokers: [...bootstrap], logLevel: logLevel.NOTHING });
+  const kafka = new Kafka({ brokers: [...bootstrap], connectionTimeout: 30_000, logLevel: logLevel.NOTHING });
   const other = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await other.connect();
   const admin = kafka.admin();

@@ -13,7 +13,12 @@ beforeAll(async () => {
     coordinators: 2,
     config: { "transaction.state.log.num.partitions": "4" },
   });
-  kafka = new Kafka({ brokers: [...cluster.bootstrap], clientId: "spec", logLevel: logLevel.NOTHING });
+  kafka = new Kafka({
+    brokers: [...cluster.bootstrap],
+    clientId: "spec",
+    connectionTimeout: 30_000,
+    logLevel: logLevel.NOTHING,
+  });
 });
 afterAll(() => cluster.stop());
 

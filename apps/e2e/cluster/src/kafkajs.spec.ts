@@ -9,7 +9,12 @@ let kafka: Kafka;
 
 beforeAll(async () => {
   cluster = await startCluster({ brokers: 2, coordinators: 2 });
-  kafka = new Kafka({ clientId: "spec", brokers: [...cluster.bootstrap], logLevel: logLevel.NOTHING });
+  kafka = new Kafka({
+    clientId: "spec",
+    brokers: [...cluster.bootstrap],
+    connectionTimeout: 30_000,
+    logLevel: logLevel.NOTHING,
+  });
 });
 afterAll(() => cluster.stop());
 
@@ -18,7 +23,8 @@ const step = story("kafkajs against a new cluster");
 step("the first group of a cluster finds its coordinator without an error in kafkajs's log", async () => {
   const errors: unknown[] = [];
   const logCreator = () => (entry: unknown) => void errors.push(entry);
-  const admin = new Kafka({ brokers: [...cluster.bootstrap], logLevel: logLevel.ERROR, logCreator }).admin();
+  const brokers = [...cluster.bootstrap];
+  const admin = new Kafka({ brokers, connectionTimeout: 30_000, logLevel: logLevel.ERROR, logCreator }).admin();
   await admin.connect();
   expect(await admin.listTopics()).toEqual([]);
   expect(await admin.fetchOffsets({ groupId: "first" })).toEqual([]);

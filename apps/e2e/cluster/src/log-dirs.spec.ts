@@ -20,7 +20,12 @@ beforeAll(async () => {
     config: { "transaction.state.log.num.partitions": "2", "log.dirs": `${path("a")},${path("b")}` },
   });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
-  kafka = new Kafka({ brokers: [...cluster.bootstrap], clientId: "spec", logLevel: logLevel.NOTHING });
+  kafka = new Kafka({
+    brokers: [...cluster.bootstrap],
+    clientId: "spec",
+    connectionTimeout: 30_000,
+    logLevel: logLevel.NOTHING,
+  });
 });
 afterAll(async () => {
   await admin.close();

@@ -20,7 +20,7 @@ async function start() {
   const cluster = await startCluster({ brokers: 2, registry: true, readyMs: 100_000 });
   const client = { bootstrap: cluster.bootstrap, timeoutMs: 100_000 };
   const registry = createRegistryClient({ url: cluster.registryUrl! });
-  const kafkajs = new Kafka({ brokers: [...cluster.bootstrap], logLevel: logLevel.NOTHING });
+  const kafkajs = new Kafka({ brokers: [...cluster.bootstrap], connectionTimeout: 30_000, logLevel: logLevel.NOTHING });
   return { cluster, client, registry, kafkajs, admin: createAdmin(client), producer: createProducer(client) };
 }
 
