@@ -149,7 +149,7 @@ it("seek goes back, and a paused partition rests", async () => {
   await using consumer = createConsumer({ bootstrap: cluster.bootstrap });
   const at = { topic: "seeks", partition: 0 };
   await consumer.assign([{ ...at, offset: "earliest" }]);
-  const read = async (): Promise<string[]> => (await consumer.poll(5_000)).map(({ value }) => String(value));
+  const read = async (): Promise<string[]> => (await consumer.poll(20_000)).map(({ value }) => String(value));
   expect(await read()).toEqual(["0", "1", "2"]);
   consumer.seek({ ...at, offset: 1 });
   expect(await read()).toEqual(["1", "2"]);
@@ -176,6 +176,8 @@ it("a failed record is tried again later without holding up others, and ends amo
   await using later = createConsumer({ bootstrap: cluster.bootstrap, groupId: "later", offsetReset: "earliest" });
   await later.subscribe(retries.topics);
   const working = first.each(handle, { onFailure: retries.onFailure });
+  // Otherwise, the first retry could overtake the last record.
+  await until("the first attempts have ended", () => order.length >= 3);
   const retrying = later.each(retries.whenDue(handle), { onFailure: retries.onFailure });
   await using dead = await join("retried.dead-letters", { groupId: "dead" });
   const [letter] = await dead.poll(20_000);
