@@ -14,7 +14,12 @@ let cluster: TestCluster;
 let admin: Admin;
 
 beforeAll(async () => {
-  const config = { "group.share.min.record.lock.duration.ms": "1000", "offsets.topic.num.partitions": "2" };
+  const config = {
+    "group.share.min.record.lock.duration.ms": "1000",
+    "offsets.topic.num.partitions": "2",
+    // A gateway that stops keeps its addresses for a fifth of this time.
+    "moldau.shutdown.timeout.ms": "50000",
+  };
   cluster = await startCluster({ mode: "split", brokers: 2, gateways: 2, advertise: "ports", config });
   admin = createAdmin(cluster.client);
 });

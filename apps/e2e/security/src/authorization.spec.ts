@@ -36,6 +36,7 @@ const clientOf = (username: string) =>
     brokers: [`127.0.0.1:${port}`],
     sasl: { mechanism: "plain", username, password: username[0]! },
     logLevel: logLevel.NOTHING,
+    connectionTimeout: 30_000,
     retry: { retries: 2, initialRetryTime: 50 },
   });
 

@@ -54,7 +54,14 @@ async function roundTrip(
   port = ports[protocol],
 ): Promise<string> {
   const brokers = [`localhost:${port}`];
-  const kafka = new Kafka({ clientId: "spec", brokers, logLevel: logLevel.NOTHING, retry: { retries: 2 }, ...options });
+  const kafka = new Kafka({
+    clientId: "spec",
+    brokers,
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: 30_000,
+    retry: { retries: 2 },
+    ...options,
+  });
   const topic = `t-${protocol}`;
   const admin = kafka.admin();
   const producer = kafka.producer();

@@ -34,8 +34,18 @@ class Timeout {
 /**
  * Puts the timers and clocks of a spec's file on a `StallFreeClock`, for tests in which clients and servers of one process meet a
  * short limit. Call it at the top of the file. Child processes and threads keep real time.
+ *
+ * Later calls return the same clock. A file that loads other specs inside `describe` must therefore call it first, so that the clock
+ * lasts until the end of the file.
  */
 export function useStallFreeTime(): Pick<StallFreeClock, "skip" | "shiftWallTime"> {
+  return (clockOfFile ??= installClock());
+}
+
+/** Jest loads this module again for each spec file. */
+let clockOfFile: StallFreeClock | undefined;
+
+function installClock(): StallFreeClock {
   const clock = new StallFreeClock();
   const setting =
     (start: StallFreeClock["after"]) =>

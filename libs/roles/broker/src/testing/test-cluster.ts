@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError, type NodeId, randomUuid, type Uuid, ZERO_UUID } from "@moldau/base";
@@ -214,7 +214,7 @@ export class TestCluster {
     const copy = ++this.#copies;
     return this.nodes.get(nodeId)!.directories.map((directory, i) => {
       const to = join(this.#root, `copy-${copy}-${i}`);
-      cpSync(directory, to, { recursive: true });
+      copyLiveDirectory(directory, to);
       rmSync(join(to, ".lock"), { force: true });
       return to;
     });
@@ -519,3 +519,17 @@ export function readOf(topicId: Uuid, options: Partial<ReadRequest> & Partial<Re
 }
 
 export { noContext };
+
+/**
+ * Copies a directory of a running broker. The copy blocks the broker, but a rename or deletion that it has already begun can still
+ * remove a listed file. The copy then starts again, which ends because the broker begins nothing new.
+ */
+function copyLiveDirectory(from: string, to: string): void {
+  try {
+    cpSync(from, to, { recursive: true });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== "ENOENT" || !existsSync(from)) throw error;
+    rmSync(to, { recursive: true, force: true });
+    copyLiveDirectory(from, to);
+  }
+}
