@@ -1,11 +1,13 @@
 import { assert, packRows, unpackRows } from "@moldau/base";
 import { isTimed, newRange, noRecords, type Range, RECORD_STATES, sizeOf } from "./range";
 
+/** The number of values that `pack` stores for each range. */
 const COLUMNS = 9;
 
 /**
- * Neighboring ranges of a window, with a summary that lets a search skip them. A block whose records only wait can be packed,
- * which reduces a range from about 170 bytes to about 12.
+ * The *window* of a share-partition holds its unfinished records as *ranges*: consecutive offsets with the same state, delivery
+ * count and other fields. A block holds neighboring ranges, with a summary (`counts` and `dueMs`) that lets a search skip them.
+ * A block whose records only wait can be *packed* into bytes, which reduces a range from about 170 bytes to about 12.
  */
 export class RangeBlock {
   counts = noRecords();
@@ -57,6 +59,10 @@ export class RangeBlock {
     return ranges;
   }
 
+  /**
+   * The packed form omits the holder of an acquired range, and the failure of an archiving one (whose dead letter is being
+   * written). The block must therefore have neither kind of range.
+   */
   pack(): void {
     assert(!this.hasAcquiredOrArchiving, "a packed range has no holder and no failure");
     const values: number[] = [];

@@ -45,9 +45,12 @@ export interface MirroredGroups {
    * most.
    */
   admit(groupId: string, options: { waitMs: number; signal: AbortSignal }): Promise<boolean>;
-  /** Copies the offsets of a group that follows its source now, unless that takes long. */
+  /**
+   * Copies a group's latest offsets from the source cluster, if the group has not moved here yet. The promise resolves after a
+   * short wait even if the copy is not finished.
+   */
   refresh(groupId: string): Promise<void>;
-  /** Copies the offsets of a group that has moved here to its source, unless that takes long. */
+  /** Copies a group's offsets back to the source cluster, if the group runs here. It waits as briefly as `refresh`. */
   writeBack(groupId: string): Promise<void>;
 }
 
@@ -58,7 +61,10 @@ export interface MirrorAgent {
   forward(writes: readonly ForwardedWrite[], options: ForwardOptions): Promise<AppendResult[]>;
   /** During a cut-over: creates a topic at the source, and its copy. Undefined if this cluster has to create it itself. */
   createTopic(topic: NewTopic): Promise<{ errorCode: number; errorMessage: string | null } | undefined>;
-  /** The partitions that this gateway has not copied as far as it has seen their sources. */
+  /**
+   * Describes the copying that this gateway has not finished: one text for each partition whose copy has not reached the last
+   * known end offset at the source.
+   */
   pendingWork(): Promise<string[]>;
   readonly groups: MirroredGroups;
   stop(): Promise<void>;

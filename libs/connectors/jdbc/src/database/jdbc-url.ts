@@ -23,9 +23,27 @@ export interface JdbcUrl {
   readonly unusedParameters: readonly string[];
 }
 
-/** The scheme, a mode for several hosts, the account, the hosts, the database and the parameters. */
-const URL_PARTS =
-  /^(?:jdbc:)?(?:aws-wrapper:)?(postgres(?:ql)?|mysql|mariadb):(?:(?:(?:loadbalance|replication|sequential|failover|aurora|aws):)?\/\/(?:([^/?]*)@)?([^/?]*))?\/?([^?]*)(?:\?(.*))?$/s;
+const SCHEME = /(?:jdbc:)?(?:aws-wrapper:)?(postgres(?:ql)?|mysql|mariadb):/.source;
+/** A mode for several hosts is accepted and ignored. */
+const HOST_MODE = /(?:(?:loadbalance|replication|sequential|failover|aurora|aws):)?/.source;
+const ACCOUNT_AND_HOSTS = /\/\/(?:([^/?]*)@)?([^/?]*)/.source;
+const DATABASE = /\/?([^?]*)/.source;
+const QUERY = /(?:\?(.*))?/.source;
+
+/**
+ * Captures the scheme, the account, the hosts, the database and the query of URLs such as these:
+ *
+ *     jdbc:postgresql://ada:secret@db1:5432,db2/shop?sslmode=require
+ *     jdbc:mysql:loadbalance://(host=db1,port=3306),(host=db2)/shop
+ *     jdbc:postgresql:shop
+ */
+const URL_PARTS = new RegExp(`^${SCHEME}(?:${HOST_MODE}${ACCOUNT_AND_HOSTS})?${DATABASE}${QUERY}$`, "s");
+
+/** A comma inside parentheses, as in `(host=db1,port=3306)`, does not separate servers. */
+const COMMA_OUTSIDE_PARENTHESES = /,(?![^(]*\))/;
+
+/** The decoding of a query turns the plus sign of `+00:00` into a space. */
+const UTC_ZONE = /^((Etc\/)?(UTC|GMT)|[+ ]00:00)$/i;
 
 /** No message repeats the URL, which may contain a password. @throws ConfigError */
 export function parseJdbcUrl(text: string): JdbcUrl {
@@ -34,7 +52,7 @@ export function parseJdbcUrl(text: string): JdbcUrl {
   if (!scheme) throw invalid("must start with jdbc:postgresql://, jdbc:mysql:// or jdbc:mariadb://.");
   const dialect = scheme.startsWith("postgres") ? "postgresql" : "mysql";
   const servers = (hosts ?? "")
-    .split(/,(?![^(]*\))/)
+    .split(COMMA_OUTSIDE_PARENTHESES)
     .map((each) => serverOf(each, dialect === "postgresql" ? 5432 : 3306));
   // Only pgJDBC has a form without hosts, jdbc:postgresql:DATABASE.
   const lacksHosts = hosts === undefined && (dialect === "mysql" || database.includes(":"));
@@ -84,7 +102,7 @@ export function parseJdbcUrl(text: string): JdbcUrl {
         `has ${name}, which is not supported, and ignoring it would change the data. Remove it; currentSchema selects a schema.`,
       );
     }
-    if (/^(server|connection)?timezone$/.test(key) && !/^((Etc\/)?(UTC|GMT)|[+ ]00:00)$/i.test(value)) {
+    if (/^(server|connection)?timezone$/.test(key) && !UTC_ZONE.test(value)) {
       throw invalid(
         `has ${name}, which is not supported, and ignoring it would change the data. Set db.timezone instead.`,
       );

@@ -1,4 +1,6 @@
-// The statement that reads the remaining rows of one table.
+// Builds the statement that reads the remaining rows of one table for a snapshot. Rows are read in the order of their key, so
+// that an interrupted snapshot can continue after the last one. Before it continues, a *catch-up* streams the changes that were
+// made in the meantime, normally only for the rows that have already been read (`catch-up.ts`).
 import { qualifiedName, type SummedSource, type TableId } from "@moldau/connectors-change-capture";
 import { ancestorsOf, describeTable, publishedRows } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
@@ -28,17 +30,37 @@ export interface TableScan {
   readonly keepsChanges: boolean;
 }
 
-/** The `order` of a `ChunkKey`. */
+export interface ScanDescription {
+  readonly table: CapturedTable;
+  /** The columns by which rows are sorted. It is empty if the table has no key that a scan can continue from. */
+  readonly order: OrderColumn[];
+  /** Returns a select list with NULL for each column that is not selected, so that all columns keep their positions. */
+  readonly selectList: (isSelected: (name: string, index: number) => boolean) => string;
+  /**
+   * Describes the table for statements that compute checksums of its rows, so that a comparison with its topic can skip equal
+   * ranges of keys without reading them. These statements run outside a transaction.
+   */
+  readonly summed: () => SummedSource;
+  /** Returns SQL for the values of a key, such as `'10'::integer`. */
+  readonly literalOf: (values: readonly string[]) => string;
+  /** Returns the statement for the rows after a key. `after` is a result of `literalOf`, and `filter` is an SQL condition. */
+  readonly select: (rows: { after: string | undefined; filter?: string | undefined }) => string;
+}
+
+/**
+ * Returns a text that identifies a table and its sort order. It is stored with the last key of a chunk of rows (`ChunkKey`).
+ * If it differs at the next chunk, that key no longer applies, and reading starts at the first row again.
+ */
 export function chunkOrder(oid: number, order: readonly OrderColumn[]): string {
   return [oid, ...order.map(({ name, cast }) => name + cast)].join();
 }
 
-/** A table with its current columns, and the order in which its rows are read. */
+/** Reads a table's current columns from the catalog, and chooses the order in which its rows are read. */
 export async function describeScan(
   scope: TableScope,
   connection: Connection,
   { oid, namespace, name }: TableId & { readonly oid: number },
-) {
+): Promise<ScanDescription> {
   const current = await describeTable(scope, connection, oid);
   const { columns, key, identity } = current;
   const types = await describeTypes(
@@ -59,7 +81,6 @@ export async function describeScan(
     table,
     order,
     selectList,
-    /** This method is for statements that run outside a transaction. */
     summed(this: void): SummedSource {
       const kinds = new Map(table.columns.map(({ name, type }) => [name, type.kind]));
       return {
@@ -74,7 +95,6 @@ export async function describeScan(
     },
     literalOf: (values: readonly string[]): string =>
       values.map((text, index) => literal(text) + order[index]!.cast).join(", "),
-    /** `after` is a result of `literalOf`. */
     select: ({ after, filter }: { after: string | undefined; filter?: string | undefined }): string =>
       [
         `SELECT ${selectList((name, index) => table.usedIndexes.has(index) || identity.includes(name))}`,

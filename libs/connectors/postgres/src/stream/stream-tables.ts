@@ -2,6 +2,10 @@
  * Prepares messages of the replication stream for their translation, which is synchronous. It runs the queries that they need
  * on the *side* connection, an ordinary one beside the stream: it describes each new relation (a version of a table), computes
  * the generated columns that the server does not send, and looks up missing large values.
+ *
+ * The stream has no messages for DDL. The `note…` functions therefore record in the task's state what the stream has shown of
+ * each table. A periodic *review* compares that with the catalog, and marks a table as *suspect* if its rows may differ from
+ * their events. A *capture*, which is a connector that keeps a copy of each table in a topic, then repairs that topic.
  */
 import { addTo } from "@moldau/base";
 import { describeGenerations } from "../catalog/generations";
@@ -21,10 +25,19 @@ import { tableOfRelation } from "./relation-table";
 import { LOOKUPS_MAX, needsLookup, noteUnread, reselect, vacatesDeferrableKey } from "./reselect";
 import type { SideConnection } from "./side-connection";
 
+/** The queries that the messages of one call of `prepare` still need. */
+interface PendingQueries {
+  /** The *widened* changes: those whose rows have been given empty places for the generated columns. */
+  readonly widened: Map<GeneratedColumns, RowChange[]>;
+  /** The changes whose rows must be looked up in their table. */
+  readonly incomplete: RowChange[];
+}
+
 export class StreamTables {
   private readonly tables = new WeakMap<Relation, CapturedTable | null>();
   /** The generated columns, by the relation that the server has sent. */
   private readonly generated = new WeakMap<Relation, GeneratedColumns>();
+  /** The versions of tables that have had an insert or an update. */
   private readonly written = new WeakSet<CapturedTable>();
   private readonly locked = new LockedTables();
   /** The relations whose generated columns have no expressions, because their tables were locked. */
@@ -43,13 +56,32 @@ export class StreamTables {
 
   /** Removes the first messages from `waiting`, and returns them ready for translation. */
   async prepare(waiting: WalMessage[]): Promise<WalMessage[]> {
+    this.forgetProvisional();
+    const pending: PendingQueries = { widened: new Map(), incomplete: [] };
+    const messages = await this.takeMessages(waiting, pending);
+    if (pending.widened.size > 0) await this.computeGenerated(pending);
+    if (pending.incomplete.length === 0) return messages;
+    const completed = await this.complete(pending.incomplete);
+    return messages.map((message) => completed.get(message) ?? message);
+  }
+
+  /**
+   * Forgets the relations that were described while their tables were locked, so that they are described again. A table that
+   * *is resting* was found locked a moment ago, and is not tried again yet.
+   */
+  private forgetProvisional(): void {
     for (const relation of this.provisional) {
       if (this.locked.isResting(relation.oid)) continue;
       this.provisional.delete(relation);
       this.tables.delete(relation);
     }
-    const incomplete: RowChange[] = [];
-    const widened = new Map<GeneratedColumns, RowChange[]>();
+  }
+
+  /**
+   * Removes messages from `waiting` until they need `LOOKUPS_MAX` lookups. It describes their new relations, replaces changes
+   * with their widened form, and adds the remaining work to `pending`.
+   */
+  private async takeMessages(waiting: WalMessage[], pending: PendingQueries): Promise<WalMessage[]> {
     let [count, lookups] = [0, 0];
     while (count < waiting.length && lookups < LOOKUPS_MAX) {
       const message = waiting[count++]!;
@@ -57,20 +89,16 @@ export class StreamTables {
         const table = this.tables.has(message.relation)
           ? this.of(message.relation)
           : await this.describe(message.relation);
-        if (table && message.after && !this.written.has(table)) {
-          this.written.add(table);
-          noteWritten(this.scope, table);
-          noteChanged(this.scope, message.relation);
-        }
-        if (table && message.partition) noteChanged(this.scope, message.relation, message.partition);
+        this.noteForReview(table, message);
         const generated = this.generated.get(message.relation);
         if (generated) {
           const change = generated.widen(message);
+          // The `splice` below returns the widened change in the place of the original.
           waiting[count - 1] = change;
-          addTo(widened, generated, change);
+          addTo(pending.widened, generated, change);
           if (change.after && !generated.completes(change.after, table!.usedIndexes)) lookups++;
         } else if (table && needsLookup(this.scope, table, message)) {
-          incomplete.push(message);
+          pending.incomplete.push(message);
           lookups++;
         }
       } else if (message.kind === "BEGIN") {
@@ -79,17 +107,35 @@ export class StreamTables {
       } else if (message.kind === "TRUNCATE")
         for (const relation of message.relations) if (!this.tables.has(relation)) await this.describe(relation);
     }
-    const messages = waiting.splice(0, count);
+    return waiting.splice(0, count);
+  }
+
+  /**
+   * `noteWritten` stores the columns of the latest written row, so that the review finds columns that were added or renamed
+   * later. `noteChanged` remembers a table or partition that has had events before any review has seen it.
+   */
+  private noteForReview(table: CapturedTable | null, message: RowChange): void {
+    if (table && message.after && !this.written.has(table)) {
+      this.written.add(table);
+      noteWritten(this.scope, table);
+      noteChanged(this.scope, message.relation);
+    }
+    if (table && message.partition) noteChanged(this.scope, message.relation, message.partition);
+  }
+
+  /** Fills in the generated columns of the widened changes. A change that still needs a lookup is added to `incomplete`. */
+  private async computeGenerated({ widened, incomplete }: PendingQueries): Promise<void> {
     for (const [generated, changes] of widened) {
       const table = this.of(generated.relation)!;
       await generated.compute(await this.side.open(), changes, table.usedIndexes);
       for (const change of changes) if (needsLookup(this.scope, table, change)) incomplete.push(change);
     }
-    if (incomplete.length === 0) return messages;
-    const completed = await this.complete(incomplete);
-    return messages.map((message) => completed.get(message) ?? message);
   }
 
+  /**
+   * Looks up the rows of these changes, and returns the completed form of each change that could be read. For the others,
+   * `noteUnread` marks the table of a capture as suspect.
+   */
   private async complete(changes: readonly RowChange[]): Promise<Map<WalMessage, RowChange>> {
     const { scope, side } = this;
     const completed = new Map<WalMessage, RowChange>();
@@ -133,9 +179,12 @@ export class StreamTables {
     return { ...relation, ancestors: await ancestorsOf(this.scope, await this.side.open(), relation) };
   }
 
+  /** Describes a new relation, and remembers the result. Returns null if its table is not captured. */
   private async describe(relation: Relation): Promise<CapturedTable | null> {
     const { scope, side } = this;
     let table: CapturedTable | null = null;
+    // The first test avoids a query for a table that the filters exclude by its own name. The second also excludes the
+    // partitions of an excluded table.
     const withParents = scope.capture.captures(relation) && (await this.withAncestors(relation));
     if (withParents && scope.capture.captures(withParents)) {
       const connection = await side.open();
@@ -157,11 +206,15 @@ export class StreamTables {
         this.tables.set(generated.relation, table);
       }
       const { commitLsn, txId } = this.transaction;
+      // This compares the version with the previous one, and marks the table as suspect if a migration may have changed its rows.
       noteVersion(scope, table, {
         commitLsn,
         altered: await columnsAlteredSince(connection, { oid: relation.oid, txId }),
       });
-    } else noteUncaptured(scope, relation, this.transaction.commitLsn);
+    } else {
+      // This detects a table that a rename moves out of the filters, or into them.
+      noteUncaptured(scope, relation, this.transaction.commitLsn);
+    }
     this.tables.set(relation, table);
     return table;
   }

@@ -51,6 +51,7 @@ export function* alterPartitionReassignmentsInSteps(
   for (const topic of request.topics) {
     const partitions: ReassignedPartition[] = [];
     for (const partition of topic.partitions) {
+      // Each `yield` ends a step, after which the controller may let other work run.
       yield;
       partitions.push(answerTo(topic.name, partition));
     }
@@ -176,14 +177,17 @@ function cancelled(
   const requested = { election: electionByConfig(image, settings, topic.name), ...cancellationOf(partition) };
   const { targetReplicas, targetIsr } = requested;
   const [first] = targetReplicas;
+  // The cancellation is safe if a replica that stays is in sync. If no replica stays, there is none to elect.
   if (targetIsr.length > 0 || first === undefined) return requested;
-  // With an empty ISR, an adding replica may be the only complete one, unless a replica that stays is in the ELR.
+  // With an empty ISR, it is also safe if no replica leaves, or if one that stays is an eligible leader replica (ELR), which has
+  // all committed records. Otherwise, an adding replica may be the only complete one.
   const losesNoRecords = partition.adding.length === 0 || partition.elr.some((id) => targetReplicas.includes(id));
   if (partition.isr.length === 0 && losesNoRecords) return requested;
   if (!uncleanElectionEnabled(image, settings, topic.name)) {
     const message = `Unable to revert partition assignment for ${topic.name}:${partition.partition} because it would require an unclean leader election.`;
     return apiError(KafkaError.INVALID_REPLICA_ASSIGNMENT, message);
   }
+  // The topic accepts the loss. Without an ISR, there is no leader to replace, and an ordinary unclean election chooses one.
   if (partition.isr.length === 0) return requested;
   // Only adding replicas are in sync, so the first replica that stays takes over without their latest records.
   return { ...requested, targetIsr: [first], targetRecoveryState: LeaderRecoveryState.RECOVERING };

@@ -18,12 +18,15 @@ export interface ShareRejection {
 
 /**
  * Requests about one share group. The state of its partitions is in other shards, so each change of that state takes
- * two calls, and the driver writes to `__share_group_state` between them, one change at a time for each group.
+ * two calls. The coordinator writes to `__share_group_state` between them, one change at a time for each group:
+ * - initialization: `shareBeginInitialize`, then `shareEndInitialize`;
+ * - reset of offsets: `shareBeginReset`, then also `shareEndInitialize`;
+ * - deletion: `shareBeginDelete`, then `shareEndDelete`.
  */
 export interface ShareCalls {
   /**
    * With `mayInitialize`, the reply is `needsState` if the member subscribes to partitions that have no state. The
-   * driver then initializes them and repeats the call without it, so that the first response has the assignment.
+   * coordinator then initializes them and repeats the call without it, so that the first response has the assignment.
    */
   shareHeartbeat: {
     ask: { caller: Omit<Caller, "apiVersion">; body: ShareGroupHeartbeatRequest; mayInitialize: boolean };
@@ -40,6 +43,7 @@ export interface ShareCalls {
   shareEndInitialize: { ask: { groupId: string; partitions: Assignment }; reply: null };
   /** The group must be empty. Returns those of the topics (null: all) that have state. */
   shareBeginDelete: { ask: { groupId: string; topicIds: readonly Uuid[] | null }; reply: ShareRejection | Uuid[] };
+  /** The state of these topics is deleted. */
   shareEndDelete: { ask: { groupId: string; topicIds: readonly Uuid[] }; reply: null };
 }
 

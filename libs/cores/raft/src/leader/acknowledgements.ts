@@ -1,6 +1,10 @@
 // Handles the members' responses to the leader's appends and heartbeats. `progress.match` is the last index that a member has
 // confirmed. A member is in one of three phases: `probe` searches for the point where the logs agree, `replicate` streams
 // entries, and `snapshot` sends a snapshot (`progress.ts`).
+//
+// A `recovering` member is a voter that started with an empty disk. It counts for no quorum until it has all entries again
+// (`../recovery.ts`). Heartbeats are numbered by `round`. When a quorum has responded to a round, the leader knows that it
+// still leads, and can complete the reads that waited for that round (`reads.ts`).
 
 import { assert } from "@moldau/base";
 import { progressOf } from "./members";
@@ -47,13 +51,17 @@ function onAccepted(state: RaftState, leader: Leader, progress: Progress, messag
  */
 function onRejected(state: RaftState, progress: Progress, message: AppendAck): void {
   const { phase } = progress;
+  // The snapshot will bring the member up to date, so the rejection of an append changes nothing.
   if (phase.kind === "snapshot") return;
   if (message.index <= progress.match) {
+    // The member rejects an index that it has confirmed. If it has confirmed none, there is nothing to forget.
     if (progress.match === 0) return;
     forgetMatch(progress, message.hintIndex);
   } else if (phase.kind === "replicate") {
+    // An append of the stream was lost or overtaken, so the leader continues after the last confirmed entry.
     becomeProbe(progress, progress.match + 1);
   } else {
+    // Only the response to the latest probe counts. The next probe goes back to where the logs may agree, but not below `match`.
     if (progress.next - 1 !== message.index) return;
     const agreeing = state.log.newestAtMost(message.hintIndex, message.hintTerm);
     becomeProbe(progress, Math.max(progress.match, Math.min(message.index - 1, agreeing)) + 1);

@@ -1,13 +1,14 @@
-/** A waiting fetch that is woken before its mark has reached the broker adds this much to the score; any other subtracts one. */
-const MISS_SCORE = 2;
-const SCORE_MAX = 8;
-const ANNOUNCED_FETCHES = 256;
+// A gateway can serve fetches from a cache, which each broker keeps current by sending *updates*. A response must include every
+// record that was acknowledged before the request was sent, through whichever gateway. *Marks* ensure that:
+//
+// 1. The gateway gives each Fetch request the next number, its mark.
+// 2. The gateway's messages to a broker carry its latest mark, and each update names the latest mark that the broker had.
+// 3. The cache serves a fetch only after an update with that mark or a later one. Such an update is newer than the request,
+//    and *confirms* the fetch.
+//
+// Marks travel with the gateway's appends, which cause most updates, so they usually cost no message.
 
-/**
- * Numbers the Fetch requests of a gateway. A subscription's copy may serve a fetch only after an update that the broker has read when it
- * already had the fetch's mark. That update is newer than the request, so it has every record that was acknowledged before the request
- * was sent, through whichever gateway. Marks travel with the gateway's appends, which cause most updates, and so usually cost no message.
- */
+/** Issues the marks of one gateway. */
 export class FetchMarks {
   #latest: number;
 
@@ -25,10 +26,17 @@ export class FetchMarks {
   }
 }
 
+/** A *miss* is a waiting fetch that is woken by an update that does not confirm it. It adds this much; any other wake-up subtracts one. */
+const MISS_SCORE = 2;
+/** At this score, the next `ANNOUNCED_FETCHES` waiting fetches are announced. */
+const SCORE_MAX = 8;
+const ANNOUNCED_FETCHES = 256;
+
 /**
- * Decides whether a gateway sends a broker the mark of each waiting fetch at once. That costs one message. Without it, a record from
- * another gateway costs two, and the consumer waits for their round trip. So fetches are announced for a while if about a third of
- * the recent ones were woken too early.
+ * Decides whether a gateway *announces* each waiting fetch: it sends the mark to the broker at once, which costs one message.
+ * Without that, a record from another gateway arrives in an update that does not confirm the fetch. The consumer then waits for
+ * two messages: the gateway's request for a newer update, and that update. So fetches are announced for a while if more than
+ * about a third of the recent ones were misses.
  */
 export class MarkAnnouncements {
   #score = 0;

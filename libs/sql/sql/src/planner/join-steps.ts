@@ -2,6 +2,9 @@
 // foreign-key join, the logical plan has already given both sides the same keys and partitions. The DSL has no right join,
 // so that is a left join with swapped sides. `planning.addState` records what each store depends on, for CREATE OR REPLACE,
 // and `fanOut` limits the rows that one record can produce.
+//
+// TypeScript cannot call a union of the DSL's join methods, whose signatures differ. Each `method as "…"` therefore selects the
+// signature whose joiner accepts the most nulls. The method that runs is still the one that `method` names.
 
 import { type DataType, formatType, type Row, typesEqual } from "@moldau/rows";
 import { JoinWindows, type KTable, type Materialized } from "@moldau/topology";
@@ -62,6 +65,7 @@ function joinerOf(left: Layout, right: Layout, columns: Columns | undefined): { 
   };
 }
 
+/** Returns the properties of a join that its stored state depends on, by their names in messages. CREATE OR REPLACE compares them. */
 function aspectsOf({ kind, left, right }: JoinStep): Record<string, string> {
   return { "the join condition": `${idOf(left)} = ${idOf(right)}`, "the type of the join": kind };
 }
@@ -94,6 +98,7 @@ function joinStreams(planning: Planning, leftInput: StreamFlow, rightInput: Stre
   const [first, second] = isSwapped ? [right, left] : [left, right];
   const [beforeMs, afterMs] = isSwapped ? [after.ms, before.ms] : [before.ms, after.ms];
   const method = ({ INNER: "join", LEFT: "leftJoin", RIGHT: "leftJoin", FULL: "outerJoin" } as const)[step.kind];
+  // `counted` restarts the count of produced rows at each input record. `isCounted` tells later steps to continue that count.
   const stream = fanOut
     .counted(first)
     .stream[method as "outerJoin"](fanOut.counted(second).stream, isSwapped ? (b, a) => joiner(a, b) : joiner, {
@@ -141,7 +146,9 @@ function joinTables(planning: Planning, left: TableFlow, right: TableFlow, node:
 
 function joinByForeignKey(planning: Planning, left: TableFlow, right: TableFlow, node: JoinNode): TableFlow {
   const { step } = node;
-  const { type, keyOf } = keySelector(planning, left, step.left, false);
+  // The selector computes the foreign key. It does not give the table a new key, so a tombstone need not keep its own.
+  const rekeysTable = false;
+  const { type, keyOf } = keySelector(planning, left, step.left, rekeysTable);
   checkKeyTypes(step, type, right.keying.types[0]!);
   const method = step.kind === "LEFT" ? "leftJoin" : "join";
   return tableResult(planning, [left, right], node, (joiner, options) =>

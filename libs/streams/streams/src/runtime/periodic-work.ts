@@ -12,7 +12,7 @@ const WATCH_ENDS_MS = 2000;
 /** The number of topologies whose offsets are checked in one round. Each costs a request, so they take turns. */
 const OFFSET_CHECKS_PER_WATCH = 20;
 const PURGE_MS = 30_000;
-/** Each partition of a changelog costs two requests. The first purge comes early, for instances that run only briefly. */
+/** Changelogs are purged rarely, because each of their partitions costs two requests. */
 const PURGE_CHANGELOGS_MS = 600_000;
 /** The offsets of a group without members expire, and so does an unused transactional id. */
 const RENEW_MS = 3_600_000;
@@ -26,7 +26,9 @@ interface EngineAccess {
   hosted(): HostedTopology[];
   rejoinIfDue(): void;
   restart(topology: HostedTopology, changedTopic: string): void;
+  /** Forgets topologies that were removed some time ago, so that the readers of their output no longer wait for them. */
   expireLinks(): void;
+  /** Makes the next commit include the tasks whose committed offsets are deleted or outdated. */
   restoreOffsets(topologies: readonly HostedTopology[]): Promise<void>;
   /** Commits the offsets of all tasks, including idle ones. */
   recommit(): Promise<void>;
@@ -65,11 +67,13 @@ async function watchTopics(engine: EngineAccess): Promise<void> {
   engine.expireLinks();
 }
 
+/** Returns a job that checks the committed offsets of the next few topologies, and refreshes the limits of output topics. */
 function offsetChecker(engine: EngineAccess): () => Promise<void> {
   let unchecked: HostedTopology[] = [];
   return async () => {
     if (unchecked.length === 0) unchecked = engine.hosted();
     await engine.restoreOffsets(unchecked.splice(0, OFFSET_CHECKS_PER_WATCH));
+    // `outputChecks` fails the records that a topic would reject. An operator may since have raised a limit that they exceeded.
     for (const { tasks } of engine.hosted()) await tasks?.context.outputChecks?.refresh(engine.admin);
   };
 }
@@ -81,6 +85,10 @@ async function purgeUnusedData(engine: EngineAccess): Promise<void> {
   }
 }
 
+/**
+ * Returns a job that is called every few seconds, but purges only once in `PURGE_CHANGELOGS_MS`. The frequent calls let the first
+ * purge follow soon after the first commit, for instances that run only briefly.
+ */
 function changelogPurger(engine: EngineAccess): () => Promise<void> {
   let purgedMs = -Infinity;
   return async () => {

@@ -75,7 +75,8 @@ export class ProgressWatch {
     const { plan, options, warn } = services;
     const idleLimits = idleLimitsOf(options);
     for (const message of order.warnings) warn("TOPICS", message);
-    // Once the samples fall behind a few records a second, each record also waits for the next ones to pass the earlier repartitions.
+    // A record needs samples at every repartition on its way, so the delays add up. With several such topics, the watch
+    // therefore samples twice as often.
     this.pace = new Pace({
       ...SAMPLE_PACE,
       intervalMs: order.upstreams.size > 1 ? SAMPLE_PACE.intervalMs / 2 : SAMPLE_PACE.intervalMs,
@@ -202,29 +203,19 @@ export class ProgressWatch {
 
   /** Returns undefined if a topic has a new partition, whose task is unknown. The runtime soon notices that too, and replaces the tasks. */
   private async sample(): Promise<ProgressSample | undefined> {
-    const { samples, plan } = this.services;
-    const { upstreams, partitionCounts } = this.order;
-    const partitionsOf = (topics: readonly string[]) =>
-      [...new Set(topics)].flatMap((topic) =>
-        Array.from({ length: partitionCounts.get(topic)! }, (_, partition) => ({ topic, partition })),
-      );
-    const all = [...upstreams.values()]
-      .flat()
-      .flatMap(({ applicationId, inputs }) => inputs.map(({ topic }) => ({ applicationId, topic })));
-    for (const topic of plan.subtopologies.flatMap((each) => this.advancedInputsOf(each)))
-      all.push({ applicationId: plan.applicationId, topic });
-    const inputsOf = (some: typeof all) => some.map(({ topic }) => topic);
-    const groups = [...new Set(all.map(({ applicationId }) => applicationId))].map(
-      (id) => [id, partitionsOf(inputsOf(all.filter(({ applicationId }) => applicationId === id)))] as const,
-    );
-    const merging = plan.subtopologies.filter(({ sourceTopics }) =>
-      sourceTopics.some((topic) => this.hasWriters(topic)),
-    );
-    const names = [...inputsOf(all), ...merging.flatMap(({ sourceTopics }) => sourceTopics)];
-    const partitions = partitionsOf(names);
+    const { samples } = this.services;
+    const { partitionCounts } = this.order;
+    const watchedInputs = this.watchedInputs();
+    // Each application commits its offsets in the consumer group that has its id.
+    const groups = [...new Set(watchedInputs.map(({ applicationId }) => applicationId))].map((id) => {
+      const inputs = watchedInputs.filter(({ applicationId }) => applicationId === id);
+      return [id, this.partitionsOf(inputs.map(({ topic }) => topic))] as const;
+    });
+    const sampledTopics = [...watchedInputs.map(({ topic }) => topic), ...this.mergedTopics()];
+    const partitions = this.partitionsOf(sampledTopics);
     const wallClockMs = Date.now();
     const { offsets, atMs, ends, topics } = await samples.take({ groups, partitions });
-    if (names.some((name) => topics.get(name)?.partitions !== partitionCounts.get(name))) return undefined;
+    if (sampledTopics.some((name) => topics.get(name)?.partitions !== partitionCounts.get(name))) return undefined;
     const committed = groups.map(([id]) => {
       const valid = offsets
         .get(id)!
@@ -235,6 +226,35 @@ export class ProgressWatch {
     return { atMs, wallClockMs, committed: new Map(committed), ends: ownEnds };
   }
 
+  /**
+   * Returns the inputs whose committed offsets and log ends are compared: those of the writers, which show how far each writer
+   * has come, and the local inputs whose watermarks advance while they are idle.
+   */
+  private watchedInputs(): { applicationId: string; topic: string }[] {
+    const { plan } = this.services;
+    const ofWriters = [...this.order.upstreams.values()]
+      .flat()
+      .flatMap(({ applicationId, inputs }) => inputs.map(({ topic }) => ({ applicationId, topic })));
+    const local = plan.subtopologies
+      .flatMap((each) => this.advancedInputsOf(each))
+      .map((topic) => ({ applicationId: plan.applicationId, topic }));
+    return [...ofWriters, ...local];
+  }
+
+  /** Returns all inputs of the subtopologies that wait for writers. Their log ends tell those tasks how far they may process. */
+  private mergedTopics(): string[] {
+    return this.services.plan.subtopologies
+      .filter(({ sourceTopics }) => sourceTopics.some((topic) => this.hasWriters(topic)))
+      .flatMap(({ sourceTopics }) => sourceTopics);
+  }
+
+  private partitionsOf(topics: readonly string[]): { topic: string; partition: number }[] {
+    return [...new Set(topics)].flatMap((topic) =>
+      Array.from({ length: this.order.partitionCounts.get(topic)! }, (_, partition) => ({ topic, partition })),
+    );
+  }
+
+  /** Passes what a sample shows to each local task, and wakes the tasks that have new work as a result. */
   private report(sample: ProgressSample): void {
     this.progress.add(sample);
     const { plan } = this.services;
@@ -244,19 +264,12 @@ export class ProgressWatch {
     const idle = new Map(
       advanced.map((topic) => [topic, this.idleInputs.add(sample, topic, this.order.partitionCounts.get(topic)!)]),
     );
-    for (const { subtopology, partition, task, wake } of this.readers.keys()) {
-      for (const { topic, reading } of subtopology.lanes.flatMap(({ inputs }) => inputs)) {
-        if (!this.hasWriters(topic) || !sample.ends.has(nameOf({ topic, partition }))) continue;
-        task.reportWriters(topic, this.progress.of(topic, partition, subtopology.sourceTopics), reading);
-      }
-      const mayContinue = task.confirm((topic) => sample.ends.get(nameOf({ topic, partition })) ?? 0, {
-        defersWatermarks: task.updateWatermarks !== undefined,
-      });
-      const followsTopic = task.holdsResults && this.order.feedingWindows.has(subtopology.id);
-      for (const topic of subtopology.sourceTopics) {
-        const found = idle.get(topic)?.[partition];
-        if (found && (followsTopic || found.followsClock)) task.reportIdle?.(topic, found);
-      }
+    for (const reader of this.readers.keys()) {
+      const { subtopology, task, wake } = reader;
+      this.reportWriters(reader, sample);
+      const mayContinue = this.confirmEnds(reader, sample);
+      this.reportIdleInputs(reader, idle);
+      // The task now derives its watermarks from these reports.
       const hasAdvanced = task.updateWatermarks?.(Date.now());
       if ((hasAdvanced && this.needsWatermarks(subtopology)) || mayContinue) wake();
     }
@@ -264,6 +277,41 @@ export class ProgressWatch {
       if (holdsResults) for (const topic of sourceTopics) this.checkStalled(topic, sample.atMs);
   }
 
+  /** Tells a task which time each writer of its inputs has reached, and which writers are idle, so that it need not wait for them. */
+  private reportWriters({ subtopology, partition, task }: ProgressReader, sample: ProgressSample): void {
+    // A subtopology can read one topic several times, and `reading` tells those inputs apart.
+    for (const { topic, reading } of subtopology.lanes.flatMap(({ inputs }) => inputs)) {
+      if (!this.hasWriters(topic) || !sample.ends.has(nameOf({ topic, partition }))) continue;
+      task.reportWriters(topic, this.progress.of(topic, partition, subtopology.sourceTopics), reading);
+    }
+  }
+
+  /**
+   * Tells a task that all writers were known when its inputs had the sampled log ends, so that it may process the records
+   * before those ends. Returns whether the task can continue.
+   */
+  private confirmEnds({ partition, task }: ProgressReader, sample: ProgressSample): boolean {
+    return task.confirm((topic) => sample.ends.get(nameOf({ topic, partition })) ?? 0, {
+      defersWatermarks: task.updateWatermarks !== undefined,
+    });
+  }
+
+  /**
+   * Tells a task which time its idle input partitions have reached. A time that follows the clock is always reported. The time
+   * of the topic's other partitions is reported only while the task holds results that keep downstream windows open.
+   */
+  private reportIdleInputs(
+    { subtopology, partition, task }: ProgressReader,
+    idleByTopic: ReadonlyMap<string, ReturnType<IdleInputs["add"]>>,
+  ): void {
+    const followsTopic = task.holdsResults && this.order.feedingWindows.has(subtopology.id);
+    for (const topic of subtopology.sourceTopics) {
+      const idle = idleByTopic.get(topic)?.[partition];
+      if (idle && (followsTopic || idle.followsClock)) task.reportIdle?.(topic, idle);
+    }
+  }
+
+  /** Warns if a writer of the topic has kept its watermark back for a minute. */
   private checkStalled(topic: string, nowMs: number): void {
     const writer = this.progress.stalledWriter(topic);
     if (writer === undefined) return void this.stalledSinceMs.delete(topic);
