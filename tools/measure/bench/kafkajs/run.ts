@@ -6,7 +6,7 @@ import { createAdmin } from "@moldau/client";
 import { dist, root } from "../../../build/package/contents";
 import { startLocalCluster } from "../../../support/cluster";
 
-const help = `Prints the table for docs/reference/performance.md. It takes about a minute.
+const help = `Prints the table for docs/reference/performance-services.md. It takes about a minute.
 
   npm run bench -- kafkajs
   npm run bench -- kafkajs --rounds 1 --profile /tmp/profiles   also writes CPU profiles of moldau/kafkajs
