@@ -32,7 +32,12 @@ async function up(pid: number) {
   const bootstrap = /bootstrap=(\S+)/.exec(output)?.[1];
   if (bootstrap === undefined) throw new Error(output);
   const kafka = (retries: number) =>
-    new Kafka({ brokers: [bootstrap], logLevel: logLevel.NOTHING, retry: { retries, maxRetryTime: 300 } });
+    new Kafka({
+      brokers: [bootstrap],
+      connectionTimeout: 30_000,
+      logLevel: logLevel.NOTHING,
+      retry: { retries, maxRetryTime: 300 },
+    });
   return {
     child,
     cli: (...command: string[]) =>

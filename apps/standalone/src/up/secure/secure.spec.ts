@@ -105,7 +105,12 @@ it.each([
       { brokers, ssl },
       { brokers, ssl, sasl: guess },
     ] as KafkaConfig[]) {
-      const admin = new Kafka({ ...other, logLevel: logLevel.NOTHING, retry: { retries: 0 } }).admin();
+      const admin = new Kafka({
+        ...other,
+        connectionTimeout: 30_000,
+        logLevel: logLevel.NOTHING,
+        retry: { retries: 0 },
+      }).admin();
       // Connecting alone does not log in.
       await expect(admin.connect().then(() => admin.listTopics())).rejects.toThrow();
       await admin.disconnect();

@@ -1,5 +1,6 @@
 import { createServer } from "node:net";
 import { once } from "node:events";
+import { freePort } from "@moldau/e2e-support";
 import { chooseFreePorts, portsOf } from "./free-ports";
 import type { ClusterShape } from "../topology";
 
@@ -31,11 +32,15 @@ it("chooses them outside the range of outgoing connections", async () => {
 });
 
 it("skips a range in which a port of another role is in use", async () => {
-  const random = jest.spyOn(Math, "random").mockReturnValueOnce(0).mockReturnValueOnce(0.5);
-  const taken = createServer().listen(20_001, "127.0.0.1");
+  const takenPort = await freePort();
+  const firstPort = takenPort - 10_001;
+  expect(portsOf({ ...shape, advertise: "self", port: firstPort })).toContain(takenPort);
+  // The first attempt begins at `firstPort`, within the range from 10,000 to 22,000.
+  const random = jest.spyOn(Math, "random").mockReturnValueOnce((firstPort + 0.5 - 10_000) / 12_000);
+  const taken = createServer().listen(takenPort, "127.0.0.1");
   await once(taken, "listening");
   try {
-    expect((await chooseFreePorts({ ...shape, advertise: "self" })).port).toBe(16_000);
+    expect(portsOf(await chooseFreePorts({ ...shape, advertise: "self" }))).not.toContain(takenPort);
   } finally {
     taken.close();
     random.mockRestore();
