@@ -105,12 +105,14 @@ export class DynamicConfig implements Config {
     const set = new Map([...values].filter(([key]) => changed.has(key)));
     const ignored = this.#static.list(IGNORE).find((key) => set.has(key));
     if (ignored !== undefined) return `it ignores ${ignored} (${IGNORE}); the stored value can only be deleted`;
-    const fresh = new Map([...set].filter(([key, value]) => this.#layers[layer].get(key) !== value));
-    const invalid = brokerProblem(fresh, { all: values, isForAll: layer !== "own", config: this.#static });
+    const newValues = new Map([...set].filter(([key, value]) => this.#layers[layer].get(key) !== value));
+    const invalid = brokerProblem(newValues, { all: values, isForAll: layer !== "own", config: this.#static });
     if (invalid !== undefined) return invalid;
     const config = this.#with({ ...this.#layers, [layer]: values });
     const ofListeners = [...set.keys()].find(isOfListeners);
-    if (ofListeners !== undefined && this.#checks.size === 0) {
+    // Only listeners for clients register checks.
+    const hasClientListener = this.#checks.size > 0;
+    if (ofListeners !== undefined && !hasClientListener) {
       return `it has no listener for clients, so ${ofListeners} would have no effect; name the node of a gateway`;
     }
     try {

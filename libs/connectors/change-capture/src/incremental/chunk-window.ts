@@ -24,7 +24,7 @@ export class ChunkWindow {
   }
 
   /**
-   * Removes and returns the rows if the event triggers a cascade into their table. They must be written before the event, or
+   * Removes and returns all rows of the chunk if the event triggers a cascade into their table. They must be written before the event, or
    * they would undo the cascade.
    */
   takeBefore(event: SourceRecord): readonly SourceRecord[] {
@@ -54,6 +54,7 @@ export class ChunkWindow {
     // Only the chunk has the large values that the event lacks.
     const merge = (record: SourceRecord): SourceRecord => ({
       ...record,
+      // Each field keeps the header that marks it as literal (literal-fields.ts), from the record that gives its value.
       headers: fields
         .filter(([name]) => isLiteral(lacksField(event, name) ? record : event, name))
         .map(([name]) => literalHeader(name)),

@@ -45,7 +45,7 @@ async function readerOf(
   // The sink leaves out a generated column that it cannot add.
   const omitted = generatedFields(first).filter((name) => table.exists && !table.columnOf(name));
   const compared = first.others.filter(({ name }) => fields.includes(name) && !omitted.includes(name));
-  const all = [...first.keys, ...compared].map(({ name, schema }) => {
+  const readColumns = [...first.keys, ...compared].map(({ name, schema }) => {
     const column = table.columnOf(name);
     return {
       name,
@@ -55,18 +55,18 @@ async function readerOf(
   });
 
   const keyNames = first.keys.map(({ name }) => `${JSON.stringify(name)}:`);
-  const rowOf = (texts: readonly (string | null)[]): ComparableRow => ({
+  const rowOfTexts = (texts: readonly (string | null)[]): ComparableRow => ({
     key: `{${keyNames.map((name, index) => name + JSON.stringify(texts[index])).join()}}`,
     cells: texts.slice(first.keys.length),
   });
-  const rowsOf = (records: readonly SinkRecord[], count: number): ComparableRow[] =>
+  const expectedRows = (records: readonly SinkRecord[], columnCount: number): ComparableRow[] =>
     records.flatMap((record) => {
       const change = changeOf(record, settings, placeholder);
       if (change.kind === "skip" || change.table !== first.table) return [];
       const values = new Map([...change.keys, ...change.others].map(({ name, value }) => [name, value]));
-      return rowOf(
-        all
-          .slice(0, count)
+      return rowOfTexts(
+        readColumns
+          .slice(0, columnCount)
           .map(({ name, comparer }) =>
             (values.get(name) ?? null) === null ? null : comparer.ofValue(values.get(name)!),
           ),
@@ -84,18 +84,20 @@ async function readerOf(
     columns: compared.map(({ name }) => name),
     async *rows({ withLocators = false, range } = {}) {
       if (!table.exists) return;
-      const list = all.map(({ column, comparer }) =>
+      const list = readColumns.map(({ column, comparer }) =>
         column ? (comparer.select?.(`t.${column.quoted}`) ?? `t.${column.quoted}`) : "NULL",
       );
-      const keys = withLocators ? all.slice(0, first.keys.length).flatMap(({ column }) => column ?? []) : [];
+      const keys = withLocators ? readColumns.slice(0, first.keys.length).flatMap(({ column }) => column ?? []) : [];
       list.push(...keys.map(({ quoted }) => `t.${quoted}`));
       const from = range ? summed!.from(range) : `FROM ${table.quoted} t`;
       for await (const { rows } of database.select(`SELECT ${list.join(", ")} ${from}`, BATCH_ROWS))
         yield rows.map((cells) => {
-          const row = rowOf(all.map(({ comparer }, at) => (cells[at] === null ? null : comparer.ofCell(cells[at]!))));
+          const row = rowOfTexts(
+            readColumns.map(({ comparer }, at) => (cells[at] === null ? null : comparer.ofCell(cells[at]!))),
+          );
           if (!withLocators) return row;
           const tests = keys.map((column, index) => {
-            const cell = cells[all.length + index] ?? null;
+            const cell = cells[readColumns.length + index] ?? null;
             return `${column.quoted} ${cell === null ? "IS" : "="} ${database.literal(cell, column)}`;
           });
           // Without a column of the key, no condition could tell the rows apart.
@@ -104,13 +106,13 @@ async function readerOf(
     },
     async rowsOf(records) {
       // The sink creates tables and columns with their first row.
-      const missing = records.length > 0 && all.find(({ column }) => !column);
-      if (!missing) return rowsOf(records, all.length);
+      const missing = records.length > 0 && readColumns.find(({ column }) => !column);
+      if (!missing) return expectedRows(records, readColumns.length);
       throw new ConfigError(
         `The copy ${first.table} ${table.exists ? `has no column ${missing.name}` : "does not exist"}. An incremental snapshot fills it.`,
       );
     },
-    keysOf: async (records) => rowsOf(records, first.keys.length).map(({ key }) => key),
+    keysOf: async (records) => expectedRows(records, first.keys.length).map(({ key }) => key),
     async create(example) {
       const created = new TargetTable(database, first.table, settings, context.log);
       if (!table.exists) await created.adapt(changeOf(example, settings, placeholder) as Change);

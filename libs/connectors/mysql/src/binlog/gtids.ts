@@ -50,13 +50,17 @@ export function parseGtidEvent({ type, body, serverId }: BinlogEvent): GtidEvent
  * default may be absent.
  */
 function parseTagged(reader: ByteReader): GtidEvent {
-  const has = (field: number): boolean => reader.buffer[reader.offset] === field << 1 && reader.skip(1) >= 0;
-  const optional = (field: number): bigint | undefined => (has(field) ? varint(reader) : undefined);
+  const enterField = (field: number): boolean => {
+    const isPresent = reader.buffer[reader.offset] === field << 1;
+    if (isPresent) reader.skip(1);
+    return isPresent;
+  };
+  const optional = (field: number): bigint | undefined => (enterField(field) ? varint(reader) : undefined);
   // The format's version, the size, and the last field that a reader must know.
   for (let i = 0; i < 3; i++) varint(reader);
   // The fields are: 0 flags, 1 UUID, 2 number (signed), 3 tag, 4 and 5 the logical clock, 6 and 7 the commit times.
   optional(0);
-  const uuid = Buffer.from(has(1) ? Array.from({ length: 16 }, () => Number(varint(reader))) : []);
+  const uuid = Buffer.from(enterField(1) ? Array.from({ length: 16 }, () => Number(varint(reader))) : []);
   const number = (optional(2) ?? 0n) >> 1n;
   const tag = reader.text(Number(optional(3) ?? 0));
   const [, , immediate, original = immediate] = [4, 5, 6, 7].map(optional);
@@ -134,6 +138,7 @@ export class MysqlGtidSet implements GtidSet {
     const entries = this.sorted();
     const isTagged = entries.some(([origin]) => origin.includes(":"));
     const count = BigInt(entries.length);
+    // With tags, the lowest and the highest byte are the format's number, 1, and the count lies between them.
     const parts = [uint64(isTagged ? (1n << 56n) | (count << 8n) | 1n : count)];
     for (const [origin, intervals] of entries) {
       const [uuid = "", tag = ""] = origin.split(":");

@@ -2,7 +2,7 @@ import type { HealthCheckName, HealthFinding, PipelineStage, WorkloadId } from "
 
 /** The resource whose permissions decide who sees a stage. */
 export type StageGuard =
-  /** `group` is the group of the service that runs a query. It identifies the query's owner, which offered topics cannot do. */
+  /** `group` is the group of the service that runs a query. It shows which tenant owns the query, whose topics may belong to another tenant. */
   | { type: "topics"; names: readonly string[]; group?: string }
   | { type: "group"; name: string }
   /** A connector has the permissions of the topic `GROUP.CONNECTOR`, as in Connect's API. */

@@ -57,7 +57,10 @@ async function readPages(host: ShareHost, led: LedSharePartition): Promise<void>
       const { latestWrite } = state.records;
       census.read(page, nowOf(host));
       led.serve();
-      if (state.records.latestWrite > latestWrite && (await state.whenDurable()) !== undefined) return;
+      if (state.records.latestWrite <= latestWrite) continue;
+      // This page has changed the stored state. Counting stops if that change cannot be made durable.
+      const rejection = await state.whenDurable();
+      if (rejection !== undefined) return;
     }
   } catch (error) {
     // Fetches report a log that cannot be read.

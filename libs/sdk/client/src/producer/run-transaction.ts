@@ -7,8 +7,9 @@ import { looping } from "../handling/looping";
 const COMMITS_MAX = 3;
 
 /**
- * Implements `TransactionalProducer.transaction`. `sources` holds the consumers whose positions this producer last committed.
- * They are also rewound if this transaction fails before it calls `commitPositionsOf`.
+ * Implements `TransactionalProducer.transaction`.
+ * @param sources the consumers whose positions this producer last committed. The producer keeps this set between transactions,
+ *   and each commit updates it. They are also rewound if this transaction fails before it calls `commitPositionsOf`.
  */
 export async function runTransaction<T>(
   producer: TransactionalProducer,
@@ -22,7 +23,8 @@ export async function runTransaction<T>(
       send: ((given: RecordToSend) => handled(producer.send(given))) as Transaction["send"],
       sendAll: (records) => handled(producer.sendAll(records)),
       commitPositionsOf: async (consumer) => {
-        if (looping.has(consumer)) {
+        const isInEachOrForAwait = looping.has(consumer);
+        if (isInEachOrForAwait) {
           throw new KafkaClientError(
             "commitPositionsOf needs records from poll: each and for await fetch ahead of what has been handled",
             KafkaError.INVALID_REQUEST,

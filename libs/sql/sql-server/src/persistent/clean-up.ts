@@ -41,7 +41,8 @@ export class ClusterCleaner {
     this.lastSweep = this.lastSweep
       .then(() => this.sweep())
       .catch(({ message }: Error) => {
-        if (this.store.events !== undefined) this.settings.log("warn", `cannot clean up after a query: ${message}`);
+        const isServerRunning = this.store.events !== undefined;
+        if (isServerRunning) this.settings.log("warn", `cannot clean up after a query: ${message}`);
       });
   }
 
@@ -61,6 +62,7 @@ export class ClusterCleaner {
     while (performance.now() < deadlineMs) {
       const waiting = (await store.liveServers()).filter(({ released }) => released < sequence);
       if (waiting.length === 0) return;
+      // Each announcement of a server replaces its entry.
       const hasChanged = (): boolean => waiting.some((server) => ![...store.servers.values()].includes(server));
       await store.changed.until(hasChanged, RELEASE_POLL_MS);
     }

@@ -110,6 +110,7 @@ export class HostedQuery {
   private hasFailed = false;
   /** How far the query has come since its last start: whether its tasks have run, and have processed the input that they found. */
   private progress: "starting" | "catching up" | "caught up" = "starting";
+  /** Whether `hasCaughtUp` has ever been true. Unlike `progress`, a restart of the query does not reset it. */
   private wasCaughtUp = false;
   /** When `checkView` last ran. -Infinity, after a start or a pause, makes the next check due at once. */
   private checkedMs = -Infinity;
@@ -286,7 +287,8 @@ export class HostedQuery {
     const { sink, sequence, hasMoved } = this.query;
     // A view that replaces another query waits until that query has stopped on all servers, so that its topic has all its
     // records.
-    if (this.running === undefined && (sink.view?.generation || hasMoved)) await this.services.awaitRelease(sequence);
+    const replacesQuery = Boolean(sink.view?.generation) || hasMoved === true;
+    if (this.running === undefined && replacesQuery) await this.services.awaitRelease(sequence);
     if (!mayRun()) return;
     if (this.running === undefined && this.isShared) this.running = this.startShared();
     if (this.running === undefined) await this.startChecked();

@@ -1,5 +1,11 @@
 // One task: it takes the records of its inputs in the order of time, and passes them through the steps of its subtopology.
 // ports/task.ts documents the methods. time/lanes.ts explains lanes and readings.
+//
+// A task has three times:
+// - Stream time is the highest timestamp so far, as in Kafka Streams, except those of wrong clocks. It runs the punctuators.
+// - Trusted time also excludes doubted timestamps, which are ahead of the task's clock and may yet prove wrong. Without
+//   watermarks, windows close only up to it.
+// - The watermark of a step is the time that all its inputs have reached. With watermarks, windows close only up to that.
 import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
 import { usersOfStores } from "../graph/subtopologies";
@@ -46,6 +52,8 @@ export interface TaskTemplate extends InputTemplate {
   readonly eagerStores: readonly StoreDefinition[];
 }
 
+/** The stage of the steps that receive records directly from the sources. */
+const FIRST_STAGE = 0;
 /** A full cache is shrunk to this fraction of its limit, so that flushes are not too frequent. */
 const CACHE_FILL_AFTER_EVICTION = 0.6;
 
@@ -107,6 +115,7 @@ export class StreamTask implements Task {
       scope.trust(scope.streamTimeMs);
     });
     const rules = { waits: options.idleMsMax >= 0, doubtsClocks: scope.trustedMs < Infinity };
+    // A source is looped if it reads a repartition topic that this task writes. Its watermark then comes from that sink.
     const isLooped = ({ source }: Node) =>
       template.isSingleTask && options.writers === undefined && source!.writer !== undefined;
     const sources = byLane.map((lane) => lane.filter(({ queues }) => !isLooped(queues[0]!.source.node)));
@@ -219,17 +228,19 @@ export class StreamTask implements Task {
       const queue = lanes.length === 1 ? lanes[0]!.next(nowMs) : this.nextOfLanes(nowMs);
       if (!queue) break;
       const { source } = queue;
+      // If several lanes read a record, only the first one counts and reports it.
+      const isFirstReading = source.leader === undefined;
       queue.acceptHead();
       if (this.inputWatermarks) {
         scope.record = undefined;
         scope.trust(this.inputWatermarks.update(nowMs));
-        steps.watermarks!.update(0);
+        steps.watermarks!.update(FIRST_STAGE);
       }
       const record = lanes[scope.lane]!.take(queue);
       scope.record = record;
       if (queue.credibility === "right") scope.trust(queue.timestampMs);
       if (queue.credibility !== "wrong") scope.advanceTo(queue.timestampMs);
-      else if (!source.isInternal && !source.leader && this.template.isTimed) {
+      else if (!source.isInternal && isFirstReading && this.template.isTimed) {
         scope.reportAhead(source.node.label, record, queue.timestampMs, scope.streamTimeMs);
       }
       queue.receiver ??= steps.receiverOf(source.children);
@@ -237,7 +248,7 @@ export class StreamTask implements Task {
       if (this.host.trace) this.trace(queue, record);
       else queue.receiver(queue.key, queue.value, queue.timestampMs, (traced ?? record).headers);
       traced?.end();
-      if (source.leader === undefined) scope.counters.processed++;
+      if (isFirstReading) scope.counters.processed++;
       const punctuators = steps.streamTime[scope.lane]!;
       if (punctuators.dueMs <= scope.streamTimeMs) punctuators.run(scope.streamTimeMs);
       this.limitCaches();
@@ -245,6 +256,7 @@ export class StreamTask implements Task {
       if (isOverdue?.()) break;
     }
     scope.record = undefined;
+    // A doubted timestamp is accepted if no record has contradicted it for some time.
     for (const partition of this.partitions) {
       if (partition.doubtedMs !== undefined && partition.isCaughtUp && partition.sourceTime.poll(nowMs))
         this.hasNewWatermark = true;

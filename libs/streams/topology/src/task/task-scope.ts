@@ -31,6 +31,7 @@ export class TaskScope implements TaskContext {
   headers = NO_HEADERS;
   nowMs = 0;
   streamTimeMs = -1;
+  /** The highest timestamp that is known to come from a correct clock, or Infinity if the task doubts no timestamps. */
   trustedMs: number;
   /** The watermark of the current step; undefined if the task has no watermarks. */
   watermark: Watermark | undefined = undefined;

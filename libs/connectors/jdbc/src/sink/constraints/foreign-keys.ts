@@ -45,18 +45,17 @@ export class ForeignKeys {
       if (keys.length === 0) continue;
       const before = rowBefore(change);
       // A change of the key is a delete event, perhaps a tombstone, and a create event.
-      const next =
-        kind === "write"
-          ? change
-          : newKey && changes.slice(index + 1, index + 3).find((each) => isCreationFor(change, each));
-      const after = next ? [...next.keys, ...next.others] : newKey;
+      const creationUnderNewKey = () =>
+        newKey && changes.slice(index + 1, index + 3).find((each) => isCreationFor(change, each));
+      const write = kind === "write" ? change : creationUnderNewKey();
+      const after = write ? [...write.keys, ...write.others] : newKey;
       const referenced = keys
         .flatMap((key) => (key.parent === table ? key.parentColumns : []))
         .map((name) => name.toLowerCase());
-      const isChanged = ({ name, value }: (typeof before)[number]): boolean =>
+      const changesReferencedValue = ({ name, value }: (typeof before)[number]): boolean =>
         referenced.includes(name.toLowerCase()) &&
         !isDeepStrictEqual(value, before.find((each) => each.name === name)?.value);
-      if (!after || after.some(isChanged)) cascades.set(change, { edit: { table, before, after }, keys });
+      if (!after || after.some(changesReferencedValue)) cascades.set(change, { edit: { table, before, after }, keys });
     }
     return cascades;
   }

@@ -33,7 +33,10 @@ const INTEGER = /^(tiny|small|medium|big)?int(eger)?( unsigned)?$/;
 const GENERIC =
   /^(smallint|integer|(tiny|big)?int|real|float|double( precision)?|numeric|decimal\(65,\d+\)|boolean|tinyint\(1\)|(long)?text|uuid|char\(36\)|json|bytea|longblob|date|time(stamp)?( with time zone)?|(date)?time\(6\)|interval)(\[])?$/;
 
-/** Returns one form for all spellings of a type, without its character set and its collation. */
+/**
+ * Returns one form for all spellings of a type, without its character set, collation and display width. For example,
+ * `INT(11)` becomes `int`, and `DECIMAL(10, 2)` becomes `decimal(10,2)`. Quoted names and the values of an enum keep their case.
+ */
 export function canonical(type: string): string {
   const list = /^(enum|set)\(.*\)/s.exec(type)?.[0];
   if (list !== undefined || type.includes('"')) return list?.replaceAll("\\'", "''") ?? type;
@@ -54,6 +57,7 @@ export function isSameFamily(a: string, b: string): boolean {
 export function keepsValues(retype: Pick<Retype, "from" | "to">): boolean {
   const [from, to] = [canonical(retype.from), canonical(retype.to)];
   if (from === to || /^((tiny|medium|long)?(text|blob)|character varying|enum\(.*\))$/s.test(to)) return true;
+  // A negative scale, as in `numeric(5,-2)`, rounds integers.
   if (INTEGER.test(from)) return INTEGER.test(to) || /^(decimal|numeric|character varying|varchar)\b[^-]*$/.test(to);
   if (/^(real|float)$/.test(from)) return /^double( precision)?$/.test(to);
   const nameOf = (type: string) => type.replace(/\(.*\)/, "");
@@ -79,8 +83,8 @@ export function followsMigration({ present, wanted, former }: ColumnTypes & { re
 }
 
 /**
- * Whether a resync changes the column's type. Unless `wanted` is the source's own type, a more specific one, such as
- * `varchar(20)`, stays.
+ * Whether a resync changes the column's type. It always does if `wanted` is the source's own type (`isExact`). Otherwise it
+ * replaces only a generic type of another family, so that a specific one, such as `varchar(20)`, stays.
  */
 export function followsResync({ present, wanted, isExact }: ColumnTypes & { readonly isExact: boolean }): boolean {
   if (canonical(wanted) === canonical(present)) return false;

@@ -131,6 +131,7 @@ function parsing(returns: string, fromMs: (ms: number, micros: number | undefine
     const parts = partsOf((constants[1] as string | null) ?? "");
     const names = namesIn(parts);
     const fractions = names.filter(isFraction);
+    // A stored query that the previous release must be able to run cannot have fractions of a second.
     if (fractions.length > 0) useExtendedForm(environment);
     if (!names.includes("YYYY") || new Set(names).size < names.length || names.some((name) => !PARSED.includes(name)))
       throw new ValueError(`the pattern must have YYYY, and can have ${PARSED.slice(1).join(", ")}`);
@@ -164,6 +165,7 @@ const toTimestamp: Variant<Implementation> = {
     micros === undefined ? ms : joinMicros(ms + Math.floor(micros / 1000), micros % 1000),
   ),
   resultType(_types, [, pattern]) {
+    // The result has microseconds if the pattern has MS or US outside quotes. The letters of `MMSS` are not such a field.
     const unquoted = typeof pattern === "string" ? pattern.replace(/"[^"]*"/g, " ") : "";
     return /[MU]S/i.test(unquoted.replace(/MM|SS/gi, " ")) ? Types.MICRO_TIMESTAMP : Types.TIMESTAMP;
   },
