@@ -1,8 +1,8 @@
 import type { SpawnOptions } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { quietPeriod, until } from "@moldau/e2e-support";
+import { eventually, quietPeriod, until } from "@moldau/e2e-support";
 import { launcher, post, RunningCommand } from "./testing/running-command";
 
 const PATIENT = ["--ready-ms", "60000"];
@@ -90,6 +90,24 @@ it.each(["embedded", "split"])("leaves nothing after SIGKILL, in the mode %s", a
   const command = start(["--mode", mode]);
   await command.ready();
   command.child.kill("SIGKILL");
+  await nothingRemains();
+});
+
+const onLinux = process.platform === "linux" ? it : it.skip;
+
+onLinux("leaves nothing after SIGKILL if a node writes after its folder was deleted", async () => {
+  const command = start(["--mode", "child"]);
+  const { dataDir } = await command.ready();
+  const node = Number(processes().find((id) => readFileSync(`/proc/${id}/cmdline`, "utf8").includes(dataDir)));
+  process.kill(node, "SIGSTOP");
+  try {
+    command.child.kill("SIGKILL");
+    await until("the folder is deleted", () => readdirSync(folder).length === 0);
+    // This is what a node does for a new partition or snapshot, until it notices that its parent is gone.
+    await eventually(() => void mkdirSync(dataDir, { recursive: true }));
+  } finally {
+    process.kill(node, "SIGCONT");
+  }
   await nothingRemains();
 });
 

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { subscribe } from "node:diagnostics_channel";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,17 +10,30 @@ export interface Cleanup extends AsyncDisposable {
   include(command: ChildProcess): void;
 }
 
-/** The retries outlast the nodes' processes, which may write a last file after this one has died. */
 const REMOVAL = { recursive: true, force: true, maxRetries: 10 };
-/** The script of the cleaner process. The last line of its input is the pid of the running command, or empty. */
+/** In a container without an init process, a process that has exited seems to exist forever. */
+const CHILDREN_WAIT_MS = 30_000;
+/**
+ * The script of the cleaner process. The last line of its input has the pids of the running command and of all running children.
+ * A node can create its directories again until it notices that its parent is gone, so the script repeats the removal until then.
+ */
 const CLEAN_AT_END_OF_INPUT = `let input = "";
-process.stdin.on("data", (text) => (input += text)).on("close", () => {
-  const id = Number(input.split("\\n").at(-1));
+const signal = (pid, name) => {
   try {
-    if (id > 0) process.kill(id);
-  } finally {
-    require("node:fs").rmSync(process.env.FOLDER, ${JSON.stringify(REMOVAL)});
+    return process.kill(pid, name);
+  } catch {
+    return false;
   }
+};
+process.stdin.on("data", (text) => (input += text)).on("close", () => {
+  const { command, children = [] } = JSON.parse(input.split("\\n").at(-2) ?? "{}");
+  if (command) signal(command, "SIGTERM");
+  const deadlineMs = performance.now() + ${CHILDREN_WAIT_MS};
+  const remove = () => {
+    const isLast = !children.some((pid) => signal(pid, 0)) || performance.now() > deadlineMs;
+    require("node:fs").rm(process.env.FOLDER, ${JSON.stringify(REMOVAL)}, () => isLast || setTimeout(remove, 50));
+  };
+  remove();
 })`;
 
 /**
@@ -38,11 +52,31 @@ export function prepareCleanup(): Cleanup {
   const exited = once(cleaner, "exit").catch(() => undefined);
   cleaner.stdin.on("error", () => undefined);
   Object.assign(process.env, { TMPDIR: folder, TEMP: folder, TMP: folder });
+
+  const children = new Set<ChildProcess>();
+  let command: ChildProcess | undefined;
+  const report = (): void => {
+    const pids = { command: command?.pid, children: [...children].map(({ pid }) => pid) };
+    cleaner.stdin.write(`${JSON.stringify(pids)}\n`);
+  };
+  subscribe("child_process", (message) => {
+    const child = (message as { process: ChildProcess }).process;
+    child.once("spawn", () => {
+      children.add(child);
+      report();
+    });
+    // The pid is withdrawn, because the system may reuse it.
+    child.once("exit", () => {
+      children.delete(child);
+      if (child === command) command = undefined;
+      report();
+    });
+  });
+
   return {
-    include(command) {
-      cleaner.stdin.write(String(command.pid ?? ""));
-      // The empty line withdraws the pid, because the system may reuse it.
-      command.once("exit", () => cleaner.stdin.write("\n"));
+    include(child) {
+      command = child;
+      report();
     },
     async [Symbol.asyncDispose]() {
       rmSync(folder, REMOVAL);
