@@ -41,6 +41,8 @@ it("skips a range in which a port of another role is in use", async () => {
   await once(taken, "listening");
   try {
     expect(portsOf(await chooseFreePorts({ ...shape, advertise: "self" }))).not.toContain(takenPort);
+    // Without a second attempt, the first one would not have included the port.
+    expect(random.mock.calls.length).toBeGreaterThan(1);
   } finally {
     taken.close();
     random.mockRestore();
