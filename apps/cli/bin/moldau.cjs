@@ -11,7 +11,6 @@ const root = join(__dirname, "..", "..", "..");
 // Started through a link with the name of a Kafka tool, it is that tool: ln -s "$(which moldau)" kafka-topics
 const called = basename(process.argv[1]);
 if (called.startsWith("kafka-")) process.argv.splice(2, 0, called);
-const command = process.argv[2];
 const local = ["up", "status", "down"];
 const server = [
   ...local,
@@ -24,9 +23,15 @@ const server = [
   "kafka-dump-log",
   "kafka-storage",
 ];
+const programOf = new Map([...server.map((name) => [name, "standalone"]), ["test-cluster", "test-cluster"]]);
+// The cli program does not know the options of the other programs.
+if (process.argv[2] === "help" && programOf.has(process.argv[3])) {
+  process.argv.splice(2, 1);
+  process.argv.push("--help");
+}
+const command = process.argv[2];
 // Shell completion calls `moldau __complete -- WORDS`, and the flags are defined where the command is.
 const completesLocal = command === "__complete" && local.includes(process.argv[4]) && process.argv.length > 5;
-const programOf = new Map([...server.map((name) => [name, "standalone"]), ["test-cluster", "test-cluster"]]);
 const program = completesLocal ? "standalone" : (programOf.get(command) ?? "cli");
 // A checkout has its own bundles, and builds them if necessary. An installed package has all its bundles in one folder.
 const bootstrap = join(root, "tools", "build", "workspace", "bootstrap.mjs");

@@ -54,11 +54,11 @@ function isCommanderError(error: unknown): error is CommanderErrorShape {
 function usageOf(error: CommanderErrorShape, program: Command, args: readonly string[]): CliError | undefined {
   const command = commandOf(program, args);
   const path = pathOf(command);
+  if (error.exitCode === 0) return undefined;
   if (error.code === "commander.help") {
     const names = command.commands.map((child) => child.name()).filter((name) => name !== "help");
     return new CliError(`${path} needs one of ${names.join(", ")} (see ${path} --help)`, 2);
   }
-  if (error.exitCode === 0) return undefined;
   const message = error.message
     .replace(/^error: /, "")
     .replace(/\n\(Did you mean (one of )?(.*?)\?\)$/, (_all, _several, names: string) => `; did you mean ${names}?`)
