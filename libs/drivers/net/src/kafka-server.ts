@@ -7,6 +7,7 @@ import type { Connection, EndedBy, FrameHandler } from "./connection";
 import { type ConnectionLimits, defaultLimits, type Limits } from "./limits";
 import { MemoryBudget } from "./memory-budget";
 import { MemoryReclaimer } from "./memory-reclaimer";
+import { checkListener } from "./node-internals";
 import { ProxiedConnections, type TrustedProxies } from "./proxy/proxied-connections";
 import { type ClientAddress, clientOf } from "./remote-address";
 import { GatheredRequests } from "./gathered-requests";
@@ -197,6 +198,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
       pauseOnConnect: true,
     });
     const bound = await bind(listener, host, port);
+    checkListener(listener);
     listener.on("connection", open(bound, listener));
     return bound;
   }

@@ -1,7 +1,7 @@
-// Every use of the private parts of Node's sockets; a lint rule rejects their names in other files. Each function checks that its parts
-// exist, and otherwise tells its caller to use the public API. `node-internals.spec.ts` fails on a version of Node that lacks one.
+// This package's uses of the private parts of Node's sockets; a lint rule rejects their names in other files. Each function checks that
+// its parts exist, and otherwise tells its caller to use the public API. `node-internals.spec.ts` fails on a version of Node that lacks one.
 // Sources: lib/net.js and lib/internal/tls/wrap.js of Node.
-import { Socket } from "node:net";
+import { type Server as NetServer, Socket } from "node:net";
 import { createSecureContext, type SecureContext, type Server, TLSSocket, type TLSSocketOptions } from "node:tls";
 import { isNode } from "./runtime";
 
@@ -50,6 +50,24 @@ function handleOf(socket: Socket): Handle | undefined {
   return isNode ? (internalsOf(socket)._handle ?? undefined) : undefined;
 }
 
+let hasWarned = false;
+
+/** Warns once in a process. Bun and Deno always get the public API, so only Node can lack a part. */
+function warnOfMissingParts(): void {
+  if (!isNode || hasWarned) return;
+  hasWarned = true;
+  process.emitWarning(
+    `Node ${process.versions.node} lacks private parts of sockets that Moldau uses, so connections take more CPU time and memory. ` +
+      "Use a version of Node that Moldau supports.",
+    { code: "MOLDAU_PUBLIC_SOCKET_API" },
+  );
+}
+
+/** Warns if the connections of a listening server cannot have direct reads. Their handles are of the same class as the server's. */
+export function checkListener(listener: NetServer): void {
+  if ((listener as SocketInternals)._handle?.useUserBuffer === undefined) warnOfMissingParts();
+}
+
 /** The system's descriptor of a socket. Undefined if the socket is closed, and on Windows. */
 export function rawDescriptorOf(socket: Socket): number | undefined {
   const descriptor = handleOf(socket)?.fd;
@@ -80,13 +98,16 @@ export function withDirectReads(accepted: Socket, onread: DirectReads): Socket |
   return handle && new Socket({ handle, onread } as ConstructorParameters<typeof Socket>[0]);
 }
 
+/** The keys under which a socket stores its option `onread`; undefined for each that is missing. */
+function onreadKeysOf(socket: Socket): (symbol | undefined)[] {
+  const symbols = Object.getOwnPropertySymbols(socket);
+  return ["kBuffer", "kBufferGen", "kBufferCb"].map((name) => symbols.find(({ description }) => description === name));
+}
+
 /** Gives an established TLS socket direct reads, as `initSocketHandle` does. Returns false if it cannot, or if bytes are buffered. */
 export function decryptDirectly(socket: Socket, reads: DirectReads): boolean {
   const handle = handleOf(socket);
-  const symbols = Object.getOwnPropertySymbols(socket);
-  const [buffer, nextBuffer, callback] = ["kBuffer", "kBufferGen", "kBufferCb"].map((name) =>
-    symbols.find(({ description }) => description === name),
-  );
+  const [buffer, nextBuffer, callback] = onreadKeysOf(socket);
   if (!buffer || !nextBuffer || !callback || !handle?.useUserBuffer || socket.readableLength > 0) return false;
   const first = reads.buffer();
   Object.assign(socket, { [buffer]: first, [nextBuffer]: reads.buffer, [callback]: reads.callback });
@@ -133,6 +154,7 @@ function examineTls(): TlsParts {
   const { _handle: handle, _tlsOptions: options, _wrapHandle: wrapHandle } = internalsOf(socket);
   const parts = [options, wrapHandle, handle?.receive, handle?.useUserBuffer, handle?._parent?.useUserBuffer];
   const found = { hasDirectReads: !parts.includes(undefined), hasVerifyError: handle?.verifyError !== undefined };
+  if (!found.hasDirectReads || onreadKeysOf(socket).includes(undefined)) warnOfMissingParts();
   socket.destroy();
   return found;
 }
