@@ -2,6 +2,7 @@ import { findShortLimits } from "./short-limits.mjs";
 
 const SLEEPS = [
   "ImportDeclaration[source.value=/^(node:)?timers.promises$/] > :not(Literal, [imported.name='setImmediate'])",
+  "ImportDeclaration[source.value='@moldau/timers'] > [imported.name='sleep']",
   "NewExpression[callee.name='Promise'] CallExpression[callee.name='setTimeout']",
   "CallExpression[callee.name='promisify'][arguments.0.name='setTimeout']",
 ];

@@ -3,13 +3,15 @@ const SAFE_MS = 10_000;
 
 /** Names of limits, whose expiry changes an outcome. Intervals, backoffs and the waits of a fetch only change its time. */
 const LIMIT =
-  /timeout|deadline|expiration|timelimit|lockduration|lagtimemax|maxpollinterval|maxage|reauth|stall|silence|idle/;
+  /timeout|deadline|expiration|timelimit|lockduration|lagtimemax|maxpollinterval|maxblock|maxage|reauth|stall|silence|idle/;
 /** Such a name can also belong to an interval, a bound of other limits, or a duration in another unit. */
-const NO_LIMIT = /(check|cleanup)interval|min|(?<!ms|msmax|timeout)$/;
+const NO_LIMIT = /(check|cleanup)interval|(?<!ad)min|(?<!ms|msmax|timeout)$/;
 
 /** What shows that a test controls the time: the clocks of e2e-support, Jest's fake timers, or a function that replaces the clock. */
 const VIRTUAL_TIME =
   /\bVirtualClock\b|\buseFakeTimers\b|\buseStallFreeTime\b|\bmonotonicMs: (?!.*(Date|performance)\.now)/;
+
+const OPERATIONS = { "*": (a, b) => a * b, "/": (a, b) => a / b };
 
 function numberOf(node, context) {
   switch (node?.type) {
@@ -19,12 +21,14 @@ function numberOf(node, context) {
       const declarator = declarationOf(node, context);
       return declarator?.parent.kind === "const" ? numberOf(declarator.init, context) : undefined;
     }
+    case "TSAsExpression":
+      return numberOf(node.expression, context);
     case "CallExpression":
       return node.callee.name === "String" ? numberOf(node.arguments[0], context) : undefined;
     case "TemplateLiteral":
       return node.quasis.every(({ value }) => value.raw === "") ? numberOf(node.expressions[0], context) : undefined;
     case "BinaryExpression":
-      return node.operator === "*" ? numberOf(node.left, context) * numberOf(node.right, context) : undefined;
+      return OPERATIONS[node.operator]?.(numberOf(node.left, context), numberOf(node.right, context));
     default:
       return undefined;
   }
@@ -49,7 +53,9 @@ const isExpectation = (node) => isCallOf(["expect"])(node) && node.callee.type =
 /** Whether the code with this node waits for anything. Otherwise, no timer can fire while it runs. */
 function waits(ancestors, { sourceCode }) {
   const scope = ancestors.find(isTest) ?? sourceCode.ast;
-  return sourceCode.getTokens(scope).some(({ value }) => ["await", "then", "resolves", "rejects"].includes(value));
+  return sourceCode
+    .getTokens(scope)
+    .some(({ value }) => ["async", "await", "then", "resolves", "rejects"].includes(value));
 }
 
 /** Whether the test with this node, or code that all tests of the file share, controls the time. */
@@ -57,7 +63,8 @@ function hasVirtualTime(ancestors, tests, { sourceCode }) {
   const own = ancestors.find(isTest);
   const imports = sourceCode.ast.body.filter(({ type }) => type === "ImportDeclaration");
   let text = sourceCode.text;
-  for (const { range } of [...imports, ...tests.filter((test) => test !== own && own !== undefined)]) {
+  const otherTests = tests.filter((test) => test !== own && own !== undefined);
+  for (const { range } of [...imports, ...otherTests, ...sourceCode.getAllComments()]) {
     text = text.slice(0, range[0]) + " ".repeat(range[1] - range[0]) + text.slice(range[1]);
   }
   return VIRTUAL_TIME.test(text);
@@ -75,8 +82,25 @@ export function findShortLimits(context, report) {
       found.push({ node, data: { name, limitMs } });
     }
   };
+  /** Jest measures its own timeouts on the real clock, whatever the test does to its globals. */
+  const checkJestTimeout = (value) => {
+    const limitMs = numberOf(value, context);
+    if (limitMs > 0 && limitMs < SAFE_MS) report(value, { name: "Jest's timeout", limitMs });
+  };
   return {
-    CallExpression: (node) => void (isTest(node) && !isTest(node.parent) && tests.push(node)),
+    CallExpression(node) {
+      if (!isTest(node) || isTest(node.parent)) return;
+      tests.push(node);
+      checkJestTimeout(node.arguments[2]);
+    },
+    "CallExpression[callee.name=/^(before|after)(All|Each)$/]": (node) => checkJestTimeout(node.arguments[1]),
+    "CallExpression[callee.property.name='setTimeout']"(node) {
+      if (node.callee.object.name === "jest") checkJestTimeout(node.arguments[0]);
+      else check(node, { name: "a timeout" }, node.arguments[0]);
+    },
+    "AssignmentExpression[operator='='][left.type='MemberExpression']": (node) =>
+      check(node, node.left.property, node.right),
+    "CallExpression[callee.property.name='set'][arguments.0.value=/\\.ms$/]": (node) => check(node, ...node.arguments),
     "ObjectExpression > Property": (node) => check(node, node.key, node.value),
     "AssignmentPattern[left.type='Identifier']": (node) => check(node, node.left, node.right),
     "NewExpression > * > ArrayExpression[elements.length=2][elements.0.value=/\\.ms$/]": (node) =>

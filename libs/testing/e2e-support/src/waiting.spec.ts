@@ -14,4 +14,5 @@ test("a wait that times out reports its cause", async () => {
 test("a wait ends before the timeout of its test, and quotes an unnamed condition", async () => {
   const isRaining = false;
   await expect(until(() => isRaining)).rejects.toThrow("isRaining");
+  // eslint-disable-next-line tests/no-sleep -- The wait gets no time at all, and ends before any timer can fire.
 }, 1_000);

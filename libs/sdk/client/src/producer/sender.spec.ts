@@ -233,6 +233,7 @@ it("does not reuse the sequence number of a batch that may be in the log", async
 
 it("fails a batch that has expired", async () => {
   const { cluster, send } = start(Array.from({ length: 99 }, (): Answer => "lost"));
+  // eslint-disable-next-line tests/no-sleep -- Every response is lost, so the batch expires on a machine of any speed.
   cluster.timeoutMs = 200;
   await expect(send("a")).rejects.toBeInstanceOf(KafkaClientError);
 });
