@@ -7,6 +7,7 @@ import { randomUUID } from "node:crypto";
 import type { Admin, TopicDescription } from "@moldau/client";
 import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import { partitionName } from "@moldau/health";
+import { sleep } from "@moldau/timers";
 
 /** A run that has stored nothing for this long counts as killed. Its last requests have also arrived by then. */
 const SETTLE_MS = 2_000;
@@ -78,7 +79,7 @@ export class Claim {
   async take(start: number): Promise<Progress> {
     const found = await this.#read();
     if (found?.run !== undefined) {
-      await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+      await sleep(SETTLE_MS);
       if (JSON.stringify(await this.#read()) !== JSON.stringify(found)) throw this.#contested();
     }
     const progress = { offset: Math.max(start, found?.offset ?? 0), sending: found?.sending, run: this.#run };

@@ -78,8 +78,8 @@ export class ClusterIdentity {
     if (this.clusterId !== "" && this.clusterId !== clusterId) {
       const source = this.hadMetaProperties ? join(directory, META_PROPERTIES) : "moldau.cluster.id";
       throw new DataDirectoryError(
-        `${directory}: the metadata log belongs to cluster ${clusterId}, but ${source} ` +
-          `specifies ${this.clusterId}. Use another metadata.log.dir, or correct ${source}.`,
+        `${directory}: the metadata log belongs to cluster ${clusterId}, but ${source} specifies ${this.clusterId}. ` +
+          `Use another metadata.log.dir, or correct ${source}.`,
       );
     }
     this.clusterId = clusterId;

@@ -112,9 +112,10 @@ function omitted(plans: readonly ServicePlan[], cause: string): PlannedServices 
 export function exposureWarning(plans: readonly ServicePlan[]): string | undefined {
   const exposed = plans.filter(({ name, host }) => services[name].isOptional && !isLocal(host));
   if (exposed.length === 0) return undefined;
+  const titles = exposed.map(({ name }) => services[name].title).join(" and the ");
   return (
-    `--http-host ${exposed[0]!.host} also exposes the ${exposed.map(({ name }) => services[name].title).join(" and the ")} ` +
-    "without authentication, so other machines can run their own work on this one; " +
+    `--http-host ${exposed[0]!.host} also exposes the ${titles} without authentication, ` +
+    "so other machines can run their own work on this one; " +
     `add --secure, or ${exposed.map(({ name }) => `--no-${name}`).join(" ")}`
   );
 }

@@ -69,9 +69,9 @@ async function run(tool: ToolRun): Promise<void> {
         if (now - reportedMs > options.integer("report-interval-ms")!) {
           reportedMs = now;
           const { lag, at } = worst;
+          const time = javaTime(terminal.wallMs(), ",");
           print(
-            `${javaTime(terminal.wallMs(), ",")}: max lag is ${lag} for partition ${at.topic}-${at.partition} ` +
-              `at offset ${at.offset} among ${partitions.length} partitions`,
+            `${time}: max lag is ${lag} for partition ${at.topic}-${at.partition} at offset ${at.offset} among ${partitions.length} partitions`,
           );
         }
         await flush();

@@ -30,8 +30,8 @@ export function hasColumnNames({ columns }: TableMap): boolean {
 export function describeTable(id: TableId, { map, current, charsets }: Sources): TableDefinition {
   if (map.columns.some(({ type }) => typeNames.get(type)?.startsWith("old"))) {
     throw new ConfigError(
-      `${qualifiedName(id)} stores times in the format from before MySQL 5.6.4. Run ALTER TABLE … FORCE with ` +
-        "mysql56_temporal_format=ON, and delete the connector's offsets.",
+      `${qualifiedName(id)} stores times in the format from before MySQL 5.6.4. ` +
+        "Run ALTER TABLE … FORCE with mysql56_temporal_format=ON, and delete the connector's offsets.",
     );
   }
   const logged = map.columns.map((column) => describeColumn(column, charsets));

@@ -46,11 +46,12 @@ export const STORAGE_PROBLEMS = {
     checks: ["replication"],
     level: "warning",
     text: ({ ids, hasWitnesses }: { ids: readonly number[]; hasWitnesses: boolean }) =>
-      `offline partitions wait for ${ids.length > 1 ? "brokers" : "broker"} ${ids.join(", ")}, which may have records that ` +
-      "the running replicas lack; moldau cluster replicas compares them, and can end the wait" +
+      `offline partitions wait for ${ids.length > 1 ? "brokers" : "broker"} ${ids.join(", ")}, ` +
+      "which may have records that the running replicas lack; moldau cluster replicas compares them, and can end the wait" +
       (hasWitnesses
-        ? "; two in-sync replicas have returned with their writes, and `moldau config set broker all moldau.election.witnesses=2` " +
-          "elects one of them, which loses committed records if both are on reverted snapshots"
+        ? "; two in-sync replicas have returned with their writes, " +
+          "and `moldau config set broker all moldau.election.witnesses=2` elects one of them, " +
+          "which loses committed records if both are on reverted snapshots"
         : ""),
     cause: "Offline partitions wait for a broker that may have records that the running replicas lack.",
     remedy:

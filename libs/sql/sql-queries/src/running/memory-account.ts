@@ -23,8 +23,8 @@ export class MemoryAccount implements Memory {
     if (this.bytes > queryBytesMax) {
       throw new HttpError(
         400,
-        `The query needs more than ${queryBytesMax} bytes for its sort, groups or state. Narrow it with WHERE or ` +
-          `LIMIT, make it a persistent query with CREATE TABLE AS SELECT, or raise ${LIMIT_KEYS.queryBytesMax}. ` +
+        `The query needs more than ${queryBytesMax} bytes for its sort, groups or state. ` +
+          `Narrow it with WHERE or LIMIT, make it a persistent query with CREATE TABLE AS SELECT, or raise ${LIMIT_KEYS.queryBytesMax}. ` +
           'For data larger than memory, use moldau query "SELECT …", which runs DuckDB on your own machine.',
       );
     }

@@ -67,10 +67,11 @@ export async function checkOffsets(admin: Admin, query: StoredQuery): Promise<st
     incomplete.some(({ topicId }) => allIds.includes(topicId)) ? topic : [],
   );
   if (lost.length === 0) return offsets.some(({ metadata }) => metadata === "") ? warning : undefined;
+  const topicFlags = lost.map((topic) => `--topic ${topic}`).join(" ");
+  const reset = `moldau kafka-consumer-groups --bootstrap-server HOST:PORT --group ${applicationId} --reset-offsets ${topicFlags} --execute`;
   throw new MissingOffsets(
-    `The query's offsets of ${lost.join(", ")} have expired or were deleted, so it could skip or repeat records. Drop the query and ` +
-      `create it again, or run "moldau kafka-consumer-groups --bootstrap-server HOST:PORT --group ${applicationId} --reset-offsets ` +
-      `${lost.map((topic) => `--topic ${topic}`).join(" ")} --execute" with --to-datetime and the time at which it stopped.`,
+    `The query's offsets of ${lost.join(", ")} have expired or were deleted, so it could skip or repeat records. ` +
+      `Drop the query and create it again, or run "${reset}" with --to-datetime and the time at which it stopped.`,
   );
 }
 

@@ -216,11 +216,13 @@ function lostOffsets(applicationId: string, lost: readonly Suspect[]): StreamsRu
   const cleanUp = lost.some(({ unlogged }) => unlogged.length > 0)
     ? " Call cleanUp() to empty the stores without a changelog."
     : "";
+  const topicFlags = topics.map((topic) => `--topic ${topic}`).join(" ");
+  const reset = `moldau kafka-consumer-groups --bootstrap-server HOST:PORT --group ${applicationId} --reset-offsets ${topicFlags} --execute`;
   return new StreamsRuntimeError(
     "NO_OFFSET",
-    `Application ${applicationId} has state, but its offsets of ${topics.join(", ")} have expired or were deleted, so records could be ` +
-      `skipped or applied twice. To keep the state, run "moldau kafka-consumer-groups --bootstrap-server HOST:PORT --group ${applicationId} --reset-offsets ` +
-      `${topics.map((topic) => `--topic ${topic}`).join(" ")} --execute" with --to-datetime and the time at which the application stopped, ` +
+    `Application ${applicationId} has state, but its offsets of ${topics.join(", ")} have expired or were deleted, ` +
+      "so records could be skipped or applied twice. " +
+      `To keep the state, run "${reset}" with --to-datetime and the time at which the application stopped, ` +
       `or with --to-earliest for a recreated topic. ${resetAdvice(applicationId)}${cleanUp}`,
   );
 }

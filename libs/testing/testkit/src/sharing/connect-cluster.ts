@@ -10,8 +10,8 @@ export function connectCluster(): TestCluster {
   const address = process.env[SHARED_VARIABLE];
   if (address === undefined) {
     throw new Error(
-      "no shared cluster is running; export globalSetup() from the file that the test runner's globalSetup " +
-        "option names, or call startCluster()",
+      "no shared cluster is running; " +
+        "export globalSetup() from the file that the test runner's globalSetup option names, or call startCluster()",
     );
   }
   return connectTo(JSON.parse(address) as SharedAddress);
