@@ -195,8 +195,9 @@ it.each(roles)("a %s may call just the methods of its role", async (role) => {
 
 it("a monitor may call no method", async () => {
   const peers = peersWith(await clusterTls(authority, { roles: ["monitor"] }));
-  for (const each of methods)
-    expect(await call(peers, each)).toContain(`refused: ${nameOf(each)}: the method is restricted to`);
+  expect(await Promise.all(methods.map((each) => call(peers, each)))).toEqual(
+    methods.map((each) => expect.stringContaining(`refused: ${nameOf(each)}: the method is restricted to`)),
+  );
   expect(called).toEqual([]);
 });
 
