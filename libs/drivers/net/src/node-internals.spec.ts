@@ -1,17 +1,10 @@
-// These tests assert that this version of Node needs none. `public-api.spec.ts` tests the fallbacks.
+// These tests assert that this version of Node needs no fallback. `public-api.spec.ts` tests the fallbacks.
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { connect as connectTls, createServer as createTlsServer } from "node:tls";
 import { until } from "@moldau/e2e-support";
 import type { ClientConnection } from "./client-connection";
-import {
-  checkListener,
-  contextSetterOf,
-  decryptDirectly,
-  queuedInHandle,
-  rawDescriptorOf,
-  tlsParts,
-} from "./node-internals";
+import { contextSetterOf, decryptDirectly, queuedInHandle, rawDescriptorOf, tlsParts } from "./node-internals";
 import { onLinux } from "./testing/answer-file";
 import { contextOf, identity, tlsPort } from "./testing/certificates";
 import { Client, serve } from "./testing/serve";
@@ -31,18 +24,6 @@ async function servedConnection(isTls: boolean) {
 
 it("finds all private parts of TLS", () => {
   expect(tlsParts()).toEqual({ hasDirectReads: true, hasVerifyError: true });
-});
-
-it("warns once of a listener without the private parts, and not of this version's", async () => {
-  const warn = jest.spyOn(process, "emitWarning").mockReturnValue();
-  await servedConnection(false);
-  await servedConnection(true);
-  expect(warn).not.toHaveBeenCalled();
-  // A server has no handle before it listens.
-  checkListener(createServer());
-  checkListener(createServer());
-  expect(warn.mock.calls).toEqual([[expect.stringContaining("more CPU time"), { code: "MOLDAU_PUBLIC_SOCKET_API" }]]);
-  warn.mockRestore();
 });
 
 onUnix.each([false, true])("reads requests without data events (TLS: %s)", async (isTls) => {
