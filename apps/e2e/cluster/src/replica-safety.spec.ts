@@ -54,6 +54,9 @@ step("unregisters the broker of an only replica only with --accept-data-loss", a
     isSuccess: false,
     output: expect.stringMatching(/single-0.*--accept-data-loss/),
   });
-  expect(await moldau(`${line} --accept-data-loss`)).toMatchObject({ isSuccess: true });
+  expect(await moldau(`${line} --accept-data-loss`)).toEqual({
+    isSuccess: true,
+    output: "Broker 2 is no longer registered.\n",
+  });
   await until(async () => (await admin.describeNodes()).nodes.every(({ nodeId }) => nodeId !== 2));
 });

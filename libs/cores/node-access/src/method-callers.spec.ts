@@ -65,6 +65,7 @@ it("shows who may call what", () => {
     "Controller.exchangeTenantUsage: broker coordinator gateway",
     "Controller.changeTenant: gateway",
     "Controller.handle: gateway controller",
+    "Controller.recoverReply: gateway controller",
     "Controller.watchMetadata: controller broker coordinator gateway",
     "Coordinator.handle: gateway broker coordinator",
     "Coordinator.verifyTransaction: broker coordinator",

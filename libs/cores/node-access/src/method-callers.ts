@@ -64,6 +64,8 @@ const controller = {
     callers: ["gateway", "controller"],
     claims: ({ apiKey }) => (voterApis.has(apiKey) ? {} : { roles: ["gateway"] }),
   },
+  // Only the sender of a request knows its random id.
+  recoverReply: { callers: ["gateway", "controller"] },
   // The metadata contain the accounts' keys, so only the cluster's processes may watch them.
   watchMetadata: { callers: all, claims: ({ nodeId }) => ({ nodeId }) },
 } as const satisfies Rules<typeof ControllerDefinition>;

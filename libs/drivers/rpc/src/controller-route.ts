@@ -1,3 +1,4 @@
+import { randomInt } from "node:crypto";
 import { backoffMs, KafkaError, NO_NODE, type NodeId } from "@moldau/base";
 import { ControllerDefinition } from "@moldau/contracts";
 import { implementationOf, serviceOf, type Implementation, type Method } from "./method";
@@ -22,6 +23,8 @@ const BACKOFF = { firstMs: 50, maxMs: 500 };
 const ATTEMPT_MIN_MS = 50;
 /** An error names this many of the latest reasons. */
 const REASONS_MAX = 3;
+/** Request ids are random, because all callers share them, also across restarts. */
+const REQUEST_ID_MIN = 2 ** 47;
 
 /** Methods that have no further effect if they are repeated. They are sent again even if the first request may have arrived. */
 const repeatable: ReadonlySet<string> = new Set([
@@ -35,13 +38,17 @@ const repeatable: ReadonlySet<string> = new Set([
   "divideQuotas",
   "admitConnections",
   "exchangeTenantUsage",
+  "recoverReply",
 ]);
+
+/** Methods whose repetition would report its own first execution as an error, such as TOPIC_ALREADY_EXISTS. */
+const recoverable: ReadonlySet<string> = new Set(["handle", "changeMirror", "changeTenant"]);
 
 /**
  * The service of the active controller. Unary calls go to the last controller that answered as active, follow the leader in
  * NOT_CONTROLLER replies, and try the other voters while one cannot be reached, until the call's deadline. Then they return the
- * last NOT_CONTROLLER reply, or reject with PeerUnavailable. A `handle` that may have arrived is not repeated. Any voter can
- * serve a metadata stream.
+ * last NOT_CONTROLLER reply, or reject with PeerUnavailable. A `handle` that may have arrived is not repeated; the active
+ * controller is asked for its reply instead. Any voter can serve a metadata stream.
  */
 export function followController(options: ControllerRouteOptions): Service<typeof ControllerDefinition> {
   const { voters: given } = options;
@@ -52,10 +59,34 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     return voters[(voters.indexOf(voter) + 1) % voters.length]!;
   }
 
+  function timeoutOf({ deadlineMs }: CallContext): number {
+    return deadlineMs > 0 ? deadlineMs : (options.timeoutMs ?? 10_000);
+  }
+
+  /**
+   * A connection is closed when the controller is silent for 1.5 s, but a controller that was only paused still executes the request.
+   * Rejects with the failure of that connection if the active controller does not have the reply.
+   */
+  async function callOrRecover(method: Method, request: object, context: CallContext): Promise<unknown> {
+    const endMs = options.monotonicMs() + timeoutOf(context);
+    const requestId = randomInt(REQUEST_ID_MIN, 2 * REQUEST_ID_MIN);
+    try {
+      return await call(method, Object.assign({}, request, { requestId }), context);
+    } catch (error) {
+      const leftMs = endMs - options.monotonicMs();
+      const isReplyLost = error instanceof PeerUnavailable && error.mayHaveBeenSent;
+      if (!isReplyLost || leftMs < ATTEMPT_MIN_MS || context.signal?.aborted) throw error;
+      // A controller of release 0.6 does not have the method.
+      const recovered = await route.recoverReply({ requestId }, forwarded(context, leftMs)).catch(() => undefined);
+      if (recovered?.reply === undefined) throw error;
+      return method.reply.decode(recovered.reply);
+    }
+  }
+
   async function call(method: Method, request: unknown, context: CallContext): Promise<unknown> {
     if (votersNow().length === 0) throw noVoters();
     const start = options.monotonicMs();
-    const timeoutMs = context.deadlineMs > 0 ? context.deadlineMs : (options.timeoutMs ?? 10_000);
+    const timeoutMs = timeoutOf(context);
     let target = active !== NO_NODE ? active : (options.preferred ?? votersNow()[0]!);
     let pauses = 0;
     let failedInARow = 0;
@@ -137,11 +168,12 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     throw failure;
   }
 
-  return serviceOf(ControllerDefinition, (method) =>
-    method.serverStream
-      ? (request, context) => watch(method, request, context)
-      : (request, context) => call(method, request, context),
-  );
+  const route: Service<typeof ControllerDefinition> = serviceOf(ControllerDefinition, (method) => {
+    if (method.serverStream) return (request, context) => watch(method, request, context);
+    if (recoverable.has(method.key)) return (request, context) => callOrRecover(method, request as object, context);
+    return (request, context) => call(method, request, context);
+  });
+  return route;
 }
 
 function noVoters(): PeerUnavailable {

@@ -1,7 +1,13 @@
 import { randomUuid } from "@moldau/base";
 import type { BucketKeeper } from "@moldau/cluster-bucket";
 import { compileNamePattern, ConfigError } from "@moldau/config";
-import { ControllerDefinition } from "@moldau/contracts";
+import {
+  ChangeMirrorReply,
+  ChangeTenantReply,
+  ControllerDefinition,
+  KafkaAnswer,
+  type KafkaCall,
+} from "@moldau/contracts";
 import { bootstrapRecords, type ControlSettings, NodeSessions } from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
@@ -51,6 +57,7 @@ import { mirrorChanges } from "./change-mirror";
 import { publishAclPolicy } from "./publish-acl-policy";
 import { quotaDivision } from "./quota-shares";
 import { LeaderRecovery } from "./replicas/leader-recovery";
+import { RecentReplies } from "./recent-replies";
 import { RollCall } from "./replicas/roll-call";
 import { surveyLogs } from "./replicas/survey-logs";
 import { startSnapshots } from "./metadata/snapshots";
@@ -407,9 +414,10 @@ function controllerService(
       ),
     isHost,
   };
+  const replies = new RecentReplies(quorum);
   return {
     ...nodeServices({ queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log }),
-    async handle(call, { traceparent }) {
+    handle: replies.keep(KafkaAnswer, async (call: KafkaCall, { traceparent }) => {
       const span = startChildSpan(tracing, "controller.handle", traceparent);
       span?.setAttribute("kafka.api", call.apiKey);
       try {
@@ -424,10 +432,11 @@ function controllerService(
         span?.end(String(error));
         throw error;
       }
-    },
-    changeMirror: mirrorChanges(handling, quorum, log),
+    }),
+    recoverReply: (request) => replies.recover(request),
+    changeMirror: replies.keep(ChangeMirrorReply, mirrorChanges(handling, quorum, log)),
     ...tenantLedgers(quorum, metadata, clock),
-    changeTenant: tenantChanges(handling, quorum),
+    changeTenant: replies.keep(ChangeTenantReply, tenantChanges(handling, quorum)),
     changeWorkloads: workloadChanges(handling, quorum),
     divideQuotas: quotaDivision(quorum, clock),
     reportClientLoad: clientBalancing(context, parts),

@@ -49,6 +49,7 @@ export function controller(
     changeTenant: unused,
     changeWorkloads: unused,
     handle: unused,
+    recoverReply: unused,
 
     watchMetadata() {
       throw new Error("not part of this test");

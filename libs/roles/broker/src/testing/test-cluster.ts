@@ -419,6 +419,7 @@ export class TestCluster {
     divideQuotas: () => Promise.reject(new Error("not in this test")),
     allocateProducerIds: () => Promise.reject(new Error("not in this test")),
     handle: () => Promise.reject(new Error("not in this test")),
+    recoverReply: () => Promise.reject(new Error("not in this test")),
     watchMetadata: () => {
       throw new Error("not in this test");
     },

@@ -981,7 +981,8 @@ function sizeKafkaCall(message: KafkaCall, sizes: EmbeddedSizes): number {
     bytesFieldSize(message.body) +
     numberFieldSize(message.targetNodeId) +
     numberFieldSize(message.byDelegationToken ? 1 : 0) +
-    optionalFieldSize(message.groupHeldAtOffset);
+    optionalFieldSize(message.groupHeldAtOffset) +
+    optionalFieldSize(message.requestId);
   if (message.confinement !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeConfinement(message.confinement)));
   return size;
 }
@@ -1002,6 +1003,7 @@ function writeKafkaCall(message: KafkaCall, target: Buffer, position: number, si
     position = writeConfinement(message.confinement, target, position);
   }
   position = writeOptionalField(target, position, 0x58, message.groupHeldAtOffset);
+  position = writeOptionalField(target, position, 0x60, message.requestId);
   return position;
 }
 
@@ -1018,6 +1020,7 @@ function readKafkaCall(reader: WireReader): KafkaCall {
     byDelegationToken: false,
     confinement: undefined,
     groupHeldAtOffset: undefined,
+    requestId: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.apiKey = reader.int32();
@@ -1035,6 +1038,7 @@ function readKafkaCall(reader: WireReader): KafkaCall {
       reader.leave(outer);
     }
     else if (tag === 0x58) message.groupHeldAtOffset = reader.int64();
+    else if (tag === 0x60) message.requestId = reader.int64();
     else reader.skip(tag);
   }
   return message;

@@ -49,7 +49,11 @@ export interface KafkaCall {
    * Set if the gateway's metadata say that a mirror keeps the request's group from running: the offset of those metadata.
    * A coordinator with older metadata holds the group too.
    */
-  groupHeldAtOffset?: number | undefined;
+  groupHeldAtOffset?:
+    | number
+    | undefined;
+  /** Only in calls to the controller; see `Controller.RecoverReply`. */
+  requestId?: number | undefined;
 }
 
 export interface Confinement {
@@ -190,6 +194,7 @@ function createBaseKafkaCall(): KafkaCall {
     byDelegationToken: false,
     confinement: undefined,
     groupHeldAtOffset: undefined,
+    requestId: undefined,
   };
 }
 
@@ -227,6 +232,9 @@ export const KafkaCall: MessageFns<KafkaCall> = {
     }
     if (message.groupHeldAtOffset !== undefined) {
       writer.uint32(88).int64(message.groupHeldAtOffset);
+    }
+    if (message.requestId !== undefined) {
+      writer.uint32(96).int64(message.requestId);
     }
     return writer;
   },
@@ -330,6 +338,14 @@ export const KafkaCall: MessageFns<KafkaCall> = {
             }
 
             message.groupHeldAtOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.requestId = longToNumber(reader.int64());
             continue;
           }
         }

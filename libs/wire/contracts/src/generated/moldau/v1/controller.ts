@@ -303,6 +303,8 @@ export interface ChangeMirrorRequest {
   name: string;
   /** A `MirrorChange` (libs/cores/metadata) in JSON. */
   change: string;
+  /** See `Controller.RecoverReply`. */
+  requestId?: number | undefined;
 }
 
 export interface ChangeMirrorReply {
@@ -365,6 +367,8 @@ export interface ChangeTenantRequest {
   /** A `TenantChange` (libs/wire/extensions) in JSON. */
   change: string;
   validateOnly: boolean;
+  /** See `Controller.RecoverReply`. */
+  requestId?: number | undefined;
 }
 
 export interface ChangeTenantReply {
@@ -388,6 +392,18 @@ export interface ChangeWorkloadsReply {
   leaderId: number;
   /** Metadata images show the outcome from this offset on. */
   metadataOffset: number;
+}
+
+export interface RecoverReplyRequest {
+  /** A random number, which the caller chose for the request. */
+  requestId: number;
+}
+
+export interface RecoveredReply {
+  errorCode: number;
+  leaderId: number;
+  /** The encoded reply. Absent if this controller does not have it: the outcome of the request is then unknown. */
+  reply?: Uint8Array | undefined;
 }
 
 export interface WatchMetadataRequest {
@@ -2954,7 +2970,7 @@ export const QuotaGrant: MessageFns<QuotaGrant> = {
 };
 
 function createBaseChangeMirrorRequest(): ChangeMirrorRequest {
-  return { name: "", change: "" };
+  return { name: "", change: "", requestId: undefined };
 }
 
 export const ChangeMirrorRequest: MessageFns<ChangeMirrorRequest> = {
@@ -2964,6 +2980,9 @@ export const ChangeMirrorRequest: MessageFns<ChangeMirrorRequest> = {
     }
     if (message.change !== "") {
       writer.uint32(18).string(message.change);
+    }
+    if (message.requestId !== undefined) {
+      writer.uint32(24).int64(message.requestId);
     }
     return writer;
   },
@@ -2995,6 +3014,14 @@ export const ChangeMirrorRequest: MessageFns<ChangeMirrorRequest> = {
             }
 
             message.change = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.requestId = longToNumber(reader.int64());
             continue;
           }
         }
@@ -3558,7 +3585,7 @@ export const TenantUsageReply: MessageFns<TenantUsageReply> = {
 };
 
 function createBaseChangeTenantRequest(): ChangeTenantRequest {
-  return { change: "", validateOnly: false };
+  return { change: "", validateOnly: false, requestId: undefined };
 }
 
 export const ChangeTenantRequest: MessageFns<ChangeTenantRequest> = {
@@ -3568,6 +3595,9 @@ export const ChangeTenantRequest: MessageFns<ChangeTenantRequest> = {
     }
     if (message.validateOnly !== false) {
       writer.uint32(16).bool(message.validateOnly);
+    }
+    if (message.requestId !== undefined) {
+      writer.uint32(24).int64(message.requestId);
     }
     return writer;
   },
@@ -3599,6 +3629,14 @@ export const ChangeTenantRequest: MessageFns<ChangeTenantRequest> = {
             }
 
             message.validateOnly = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.requestId = longToNumber(reader.int64());
             continue;
           }
         }
@@ -3814,6 +3852,120 @@ export const ChangeWorkloadsReply: MessageFns<ChangeWorkloadsReply> = {
             }
 
             message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRecoverReplyRequest(): RecoverReplyRequest {
+  return { requestId: 0 };
+}
+
+export const RecoverReplyRequest: MessageFns<RecoverReplyRequest> = {
+  encode(message: RecoverReplyRequest, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.requestId !== 0) {
+      writer.uint32(8).int64(message.requestId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RecoverReplyRequest {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRecoverReplyRequest();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.requestId = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRecoveredReply(): RecoveredReply {
+  return { errorCode: 0, leaderId: 0, reply: undefined };
+}
+
+export const RecoveredReply: MessageFns<RecoveredReply> = {
+  encode(message: RecoveredReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.errorCode !== 0) {
+      writer.uint32(8).int32(message.errorCode);
+    }
+    if (message.leaderId !== 0) {
+      writer.uint32(16).int32(message.leaderId);
+    }
+    if (message.reply !== undefined) {
+      writer.uint32(26).bytes(message.reply);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RecoveredReply {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRecoveredReply();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.errorCode = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.leaderId = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.reply = reader.bytes();
             continue;
           }
         }
@@ -4477,6 +4629,15 @@ export const ControllerDefinition = {
       requestType: KafkaCall as typeof KafkaCall,
       requestStream: false,
       responseType: KafkaAnswer as typeof KafkaAnswer,
+      responseStream: false,
+      options: {},
+    },
+    /** Returns the reply to a recent request with a `request_id`, whose connection broke before the reply arrived. */
+    recoverReply: {
+      name: "RecoverReply",
+      requestType: RecoverReplyRequest as typeof RecoverReplyRequest,
+      requestStream: false,
+      responseType: RecoveredReply as typeof RecoveredReply,
       responseStream: false,
       options: {},
     },
