@@ -14,23 +14,23 @@ const BROKERS = [1, 2, 3, 4];
 const directory = mkdtempSync(join(tmpdir(), "large-requests-"));
 const cluster = new RoleCluster([201], directory, { "broker.session.timeout.ms": "600000" });
 let node: ControllerNode;
-let epoch: number;
+const epochs = new Map<number, number>();
 
 beforeAll(async () => {
   node = await cluster.start(201);
   await cluster.active();
-  for (const nodeId of BROKERS) epoch = (await register(node, nodeId)).nodeEpoch;
+  for (const nodeId of BROKERS) epochs.set(nodeId, (await register(node, nodeId)).nodeEpoch);
 });
 afterAll(async () => {
   await cluster.stopAll();
   rmSync(directory, { recursive: true, force: true });
 });
 
-const heartbeat = (wantFence: boolean) =>
+const heartbeat = (nodeId: number, wantFence: boolean) =>
   node.service.heartbeat(
     {
-      nodeId: BROKERS.at(-1)!,
-      nodeEpoch: epoch,
+      nodeId,
+      nodeEpoch: epochs.get(nodeId)!,
       metadataOffset: 1e9,
       wantFence,
       wantShutDown: false,
@@ -100,9 +100,11 @@ const requests: [string, (round: number) => Promise<unknown>][] = [
   ],
   [
     "a broker with many partitions is fenced and unfenced",
-    async () => {
-      expect((await heartbeat(true)).isFenced).toBe(true);
-      expect((await heartbeat(false)).isFenced).toBe(false);
+    async (round) => {
+      // A fenced broker has left the ISRs, so fencing it again would change few partitions.
+      const nodeId = BROKERS.at(-1 - round)!;
+      expect((await heartbeat(nodeId, true)).isFenced).toBe(true);
+      expect((await heartbeat(nodeId, false)).isFenced).toBe(false);
     },
   ],
   [

@@ -5,7 +5,9 @@ const ROUNDS_MAX = 4;
 
 /** CPU time of this thread, or of the whole process if the system does not provide that. Unit: ms. */
 function cpuMs(): number {
-  if (!existsSync(SCHEDULE)) return process.cpuUsage().user / 1000;
+  // This call also makes Linux update the thread's figure, which otherwise advances only with the scheduler's ticks.
+  const { user } = process.cpuUsage();
+  if (!existsSync(SCHEDULE)) return user / 1000;
   return Number(readFileSync(SCHEDULE, "utf8").split(" ")[0]) / 1e6;
 }
 
