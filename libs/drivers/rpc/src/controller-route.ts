@@ -71,6 +71,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     const endMs = options.monotonicMs() + timeoutOf(context);
     const requestId = randomInt(REQUEST_ID_MIN, 2 * REQUEST_ID_MIN);
     try {
+      // The id comes last, because a decoded request has the property with the value undefined.
       return await call(method, Object.assign({}, request, { requestId }), context);
     } catch (error) {
       const leftMs = endMs - options.monotonicMs();

@@ -96,7 +96,9 @@ it("reports the broken connection if the controller is of a release that keeps n
 it("sends the caller to the active controller after a reply of NOT_CONTROLLER", async () => {
   const replies = new RecentReplies({ isActive: false, leaderId: 202 });
   const refusal = { errorCode: KafkaError.NOT_CONTROLLER, leaderId: 202 };
-  const handle = replies.keep(KafkaAnswer, () => Promise.resolve({ ...refusal, body: new Uint8Array() }));
+  const handle = replies.keep(KafkaAnswer, (): Promise<KafkaAnswer> =>
+    Promise.resolve({ ...refusal, body: new Uint8Array() }),
+  );
   await handle({ requestId: 1 }, noContext);
   await handle({ requestId: 1 }, noContext);
   expect(await replies.recover({ requestId: 1 })).toEqual(refusal);
@@ -104,7 +106,9 @@ it("sends the caller to the active controller after a reply of NOT_CONTROLLER", 
 
 it("forgets the oldest replies beyond its limit", async () => {
   const replies = new RecentReplies({ isActive: true, leaderId: 201 });
-  const handle = replies.keep(KafkaAnswer, () => Promise.resolve({ body: new Uint8Array(1024 * 1024) }));
+  const handle = replies.keep(KafkaAnswer, (): Promise<KafkaAnswer> =>
+    Promise.resolve({ body: new Uint8Array(1024 * 1024) }),
+  );
   for (let requestId = 0; requestId < 10; requestId++) await handle({ requestId }, noContext);
   expect((await replies.recover({ requestId: 0 })).reply).toBeUndefined();
   expect((await replies.recover({ requestId: 9 })).reply?.length).toBeGreaterThan(1024 * 1024);
