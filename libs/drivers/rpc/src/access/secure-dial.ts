@@ -23,6 +23,9 @@ export class PlaintextPeer extends Error {
   override name = "PlaintextPeer";
 }
 
+/** Nothing has arrived in time. That says nothing about TLS, because a paused node accepts connections too. */
+export class SetupTimeout extends Error {}
+
 /** Starts TLS on a new connection. Resolves when both sides have accepted each other's certificate. */
 export async function secureDialled(below: Socket, security: DialSecurity): Promise<TLSSocket> {
   const { tls, peer, onRefused } = security;
@@ -54,7 +57,8 @@ function handshake(below: Socket, { tls, protocol }: DialSecurity): Promise<TLSS
     });
     const failed = (error: Error): void => {
       const isAnswered = socket.getPeerX509Certificate() !== undefined;
-      reject(isAnswered ? error : new PlaintextPeer(`the peer does not use TLS: ${error.message}`));
+      if (below.errored instanceof SetupTimeout) reject(below.errored);
+      else reject(isAnswered ? error : new PlaintextPeer(`the peer does not use TLS: ${error.message}`));
     };
     socket.once("secureConnect", () => resolve(socket));
     // This listener stays: an error after connecting must not end the process.

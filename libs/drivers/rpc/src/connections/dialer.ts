@@ -2,7 +2,7 @@ import { formatAddress, timerMs } from "@moldau/base";
 import { connect, type LookupFunction, type Socket } from "node:net";
 import { type Received, ReceiveActivity } from "./receive-activity";
 import type { RpcAddress } from "../service";
-import { secureDialled, type DialSecurity, PlaintextPeer } from "../access/secure-dial";
+import { secureDialled, type DialSecurity, PlaintextPeer, SetupTimeout } from "../access/secure-dial";
 
 export interface DialerOptions {
   lookup: LookupFunction;
@@ -103,7 +103,7 @@ export class Dialer {
     const spentMs = this.timeoutMs;
     this.timeoutMs = Math.max(spentMs, Math.min(2 * spentMs, this.options.setupTimeoutMaxMs));
     socket.destroy(
-      new Error(`the connection was not established within ${spentMs} ms (socket.connection.setup.timeout.ms)`),
+      new SetupTimeout(`the connection was not established within ${spentMs} ms (socket.connection.setup.timeout.ms)`),
     );
   }
 }

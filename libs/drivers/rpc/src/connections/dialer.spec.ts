@@ -1,0 +1,31 @@
+import { lookup } from "node:dns";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { createSecureContext } from "node:tls";
+import type { DialSecurity } from "../access/secure-dial";
+import { Dialer } from "./dialer";
+
+const SETUP_MS = 3_000;
+
+beforeEach(() => jest.useFakeTimers({ doNotFake: ["nextTick", "setImmediate"] }));
+afterEach(() => jest.useRealTimers());
+
+it.each([false, true])(
+  "does not conclude that a silent peer lacks TLS (acceptsPlaintext: %s)",
+  async (acceptsPlaintext) => {
+    const server = createServer((socket) => {
+      socket.on("error", () => undefined).once("data", () => jest.advanceTimersByTime(SETUP_MS));
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const security = { tls: { context: createSecureContext(), acceptsPlaintext }, protocol: "h2" } as DialSecurity;
+    const dialer = new Dialer(
+      { host: "127.0.0.1", port: (server.address() as AddressInfo).port },
+      { lookup, setupTimeoutMs: SETUP_MS, setupTimeoutMaxMs: SETUP_MS, silenceMs: SETUP_MS, security },
+    );
+    try {
+      await expect(dialer.dial()).rejects.toThrow(/^the connection was not established within 3000 ms/);
+    } finally {
+      server.close();
+    }
+  },
+);
