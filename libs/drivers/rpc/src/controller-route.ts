@@ -68,7 +68,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
    * Rejects with the failure of that connection if the active controller does not have the reply.
    */
   async function callOrRecover(method: Method, request: object, context: CallContext): Promise<unknown> {
-    const endMs = options.monotonicMs() + timeoutOf(context);
+    const endMs = options.monotonicMs() + Math.max(timeoutOf(context), context.recoveryMs ?? 0);
     const requestId = randomInt(REQUEST_ID_MIN, 2 * REQUEST_ID_MIN);
     try {
       // The id comes last, because a decoded request has the property with the value undefined.

@@ -18,6 +18,11 @@ export interface CallContext {
   readonly callerNodeId: NodeId;
   /** How long a small request to another process may wait, to share a message with later ones. */
   readonly lingerMs?: number;
+  /**
+   * How long the caller waits for a change that may have reached the controller, if that is longer than the deadline. Counted from
+   * the start of the call.
+   */
+  readonly recoveryMs?: number;
   /** Aborted when the caller gives up. */
   readonly signal?: AbortSignal;
   /**

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
-import { ControllerDefinition, KafkaAnswer } from "@moldau/contracts";
+import { codecOf, ControllerDefinition, KafkaAnswer, KafkaCall } from "@moldau/contracts";
 import { ApiKey, type CreateTopicsResponse, type UnregisterBrokerResponse } from "@moldau/protocol";
 import { followController, implementationOf, noContext, PeerUnavailable, RemoteError, serviceOf } from "@moldau/rpc";
 import { RecentReplies } from "./recent-replies";
@@ -26,7 +26,11 @@ afterAll(async () => {
 type Deliver = () => Promise<unknown>;
 
 /** A caller whose first call fails as possibly sent. `carry` decides whether and when that request arrives. */
-function callerWithBrokenConnection(carry: (deliver: Deliver) => unknown, controller = node.service) {
+function callerWithBrokenConnection(
+  carry: (deliver: Deliver) => unknown,
+  controller = node.service,
+  monotonicMs = () => 0,
+) {
   let isFirst = true;
   const connection = serviceOf(ControllerDefinition, ({ key }) => async (request, call) => {
     const deliver = async () => implementationOf(controller)[key]!(request, call);
@@ -35,7 +39,7 @@ function callerWithBrokenConnection(carry: (deliver: Deliver) => unknown, contro
     await carry(deliver);
     throw new PeerUnavailable("the controller is silent", true);
   });
-  const time = { monotonicMs: () => 0, sleep: () => Promise.resolve() };
+  const time = { monotonicMs, sleep: () => Promise.resolve() };
   return { service: followController({ voters: [201], nodeId: 7, at: () => connection, ...time }) };
 }
 
@@ -77,6 +81,27 @@ it.each([
   });
   expect(await implementationOf(service)[method]!(request, noContext)).toEqual(reply);
   expect(handler).toHaveBeenCalledTimes(1);
+});
+
+it.each([
+  { recoveryMs: 0, silenceMs: 10_000, outcome: "recovered" },
+  { recoveryMs: 0, silenceMs: 12_000, outcome: lost.message },
+  { recoveryMs: 25_000, silenceMs: 24_000, outcome: "recovered" },
+  { recoveryMs: 25_000, silenceMs: 26_000, outcome: lost.message },
+])("waits for the longer of a deadline of 11 s and $recoveryMs ms: $silenceMs ms", async (row) => {
+  let nowMs = 0;
+  const reply = codecOf(KafkaAnswer).encode({ body: Buffer.from("recovered") });
+  const { service } = callerWithBrokenConnection(
+    () => (nowMs += row.silenceMs),
+    { ...node.service, recoverReply: () => Promise.resolve({ errorCode: KafkaError.NONE, leaderId: 201, reply }) },
+    () => nowMs,
+  );
+  const context = { ...noContext, deadlineMs: 11_000, recoveryMs: row.recoveryMs };
+  const outcome = await service.handle(KafkaCall.decode(new Uint8Array()), context).then(
+    ({ body }) => Buffer.from(body).toString(),
+    (error: Error) => error.message,
+  );
+  expect(outcome).toBe(row.outcome);
 });
 
 it("does not execute a request that arrives after its caller has given it up", async () => {

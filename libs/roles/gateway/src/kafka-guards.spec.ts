@@ -14,6 +14,7 @@ import {
   readFetchResponse,
   readMetadataResponse,
   writeDeleteRecordsRequest,
+  writeDeleteTopicsRequest,
   writeDescribeClusterRequest,
   writeFetchRequest,
   writeFindCoordinatorRequest,
@@ -22,6 +23,7 @@ import {
   Reader,
   readCreateTopicsRequest,
 } from "@moldau/protocol";
+import type { CallContext } from "@moldau/rpc";
 import { image, read, startGateway, topicId } from "./testing/one-gateway";
 
 const gatewayOf = (known: MetadataImage) => startGateway({}, undefined, undefined, known);
@@ -109,6 +111,24 @@ describe("DeleteRecords", () => {
       [0, 0],
     ]);
   });
+});
+
+it("waits beyond a request's timeout for the outcome of a change, but not of an automatic creation", async () => {
+  const calls: CallContext[] = [];
+  const control = async (_request: unknown, call: CallContext) => {
+    calls.push(call);
+    return { errorCode: KafkaError.NOT_CONTROLLER };
+  };
+  const overrides = new Map([["auto.create.topics.enable", "true"]]);
+  const send = startGateway({ control }, undefined, undefined, undefined, { overrides });
+  await send(ApiKey.DeleteTopics, 4, (writer) =>
+    writeDeleteTopicsRequest(writer, { topicNames: ["t"], timeoutMs: 10_000 }, 4),
+  );
+  await send(ApiKey.Metadata, 4, (writer) =>
+    writeMetadataRequest(writer, { topics: [{ name: "new" }], allowAutoTopicCreation: true }, 4),
+  );
+  expect(calls.map(({ recoveryMs = 0 }) => recoveryMs)).toEqual([25_000, 0]);
+  expect(calls[0]!.deadlineMs).toBe(11_000);
 });
 
 describe("topics that a gateway has created", () => {

@@ -63,7 +63,7 @@ async function controllersOf(call: Call, gateway: Gateway) {
   writeDescribeQuorumRequest(writer, { topics }, QUORUM_VERSION);
   const requester = { principal: NODE_PRINCIPAL, host: "" };
   const asked = { ...call, requester, apiKey: ApiKey.DescribeQuorum, version: QUORUM_VERSION, body: writer.toBytes() };
-  const reply = await askController(asked, gateway, TIMEOUT_MS);
+  const reply = await askController(asked, gateway, { timeoutMs: TIMEOUT_MS });
   const quorum =
     reply.error === undefined ? readDescribeQuorumResponse(new Reader(reply.body), QUORUM_VERSION) : undefined;
   const leaderId = quorum?.topics[0]?.partitions[0]?.leaderId ?? -1;

@@ -37,7 +37,7 @@ import {
 } from "@moldau/protocol";
 import { createTopicsInCutover } from "../mirrors/create-topics";
 import { type ResponseFrame, encodeResponse, type Call, decode, relay } from "../requests/call";
-import { askController } from "../routing/forward";
+import { askController, changeRecoveryMs } from "../routing/forward";
 import type { Gateway, Handler } from "../gateway";
 
 /** The timeout for requests that do not name a timeout. Unit: ms. */
@@ -51,7 +51,7 @@ export async function toController(
   timeoutMs: number,
   refuse: (error: KafkaErrorCode) => Uint8Array[],
 ): Promise<ResponseFrame> {
-  const reply = await askController(call, gateway, timeoutMs);
+  const reply = await askController(call, gateway, { timeoutMs, recoveryMs: changeRecoveryMs });
   return reply.error === undefined ? relay(call, reply.body) : refuse(reply.error);
 }
 

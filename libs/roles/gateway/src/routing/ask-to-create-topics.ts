@@ -10,7 +10,7 @@ import {
 } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
-import { askController, kafkaCall } from "./forward";
+import { askController, changeRecoveryMs, kafkaCall } from "./forward";
 
 const NEWEST_VERSION = 7;
 
@@ -20,11 +20,13 @@ export async function askToCreateTopics(
   gateway: Gateway,
   request: CreateTopicsRequest,
 ): Promise<readonly Draft<CreateTopicsResponse["topics"][number]>[]> {
+  const isExplicit = call.apiKey === ApiKey.CreateTopics;
   // Version 0 cannot validate.
-  const version = call.apiKey === ApiKey.CreateTopics ? Math.max(1, call.version) : NEWEST_VERSION;
+  const version = isExplicit ? Math.max(1, call.version) : NEWEST_VERSION;
   const writer = new Writer();
   writeCreateTopicsRequest(writer, request, version);
-  const reply = await askController(call, gateway, request.timeoutMs, {
+  const limits = { timeoutMs: request.timeoutMs, recoveryMs: isExplicit ? changeRecoveryMs : 0 };
+  const reply = await askController(call, gateway, limits, {
     ...kafkaCall(call, writer.toBytes(), version),
     apiKey: ApiKey.CreateTopics,
   });

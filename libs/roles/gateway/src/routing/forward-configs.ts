@@ -43,7 +43,7 @@ export async function forwardConfigs<R extends ConfigResource>(
       parts.writeRequest(writer, { ...request, resources: rest }, call.version);
       body = writer.toBytes();
     }
-    const reply = await askController(settled.size > 0 ? { ...call, body } : call, gateway, TIMEOUT_MS);
+    const reply = await askController(settled.size > 0 ? { ...call, body } : call, gateway, { timeoutMs: TIMEOUT_MS });
     if (reply.error === undefined && settled.size === 0) return relay(call, reply.body);
     const answered =
       reply.error === undefined ? parts.readResponse(new Reader(reply.body), call.version).responses : [];

@@ -11,6 +11,12 @@ import { routeToOwner } from "./routes";
 /** Added to the timeout that a client sets, for calls to other roles on its behalf. */
 const graceMs = 1_000;
 
+/**
+ * How long a client waits for the outcome of a change that the controller may be executing, even if the request names a shorter
+ * timeout: the client would repeat the change, and get an error for it. Clients give up a request after 30 s by default.
+ */
+export const changeRecoveryMs = 25_000;
+
 /** The deadline of an internal call for a client's timeout. */
 export function deadlineFor(timeoutMs: number): number {
   return Math.max(0, timeoutMs) + graceMs;
@@ -115,13 +121,13 @@ export async function relayToOwner(
 export async function askController(
   call: Call,
   gateway: Gateway,
-  timeoutMs: number,
+  { timeoutMs, recoveryMs = 0 }: { timeoutMs: number; recoveryMs?: number },
   request: KafkaCall = kafkaCall(call),
 ): Promise<Forwarded> {
   const { peers, observer } = gateway.context;
   const hop = openHop(call, gateway, "controller call", -1);
   try {
-    const context = callContext(call, gateway, deadlineFor(timeoutMs), hop);
+    const context = { ...callContext(call, gateway, deadlineFor(timeoutMs), hop), recoveryMs };
     const reply = await peers.controller().handle(request, context);
     hop?.end();
     if (reply.errorCode) return { error: KafkaError.NOT_CONTROLLER };

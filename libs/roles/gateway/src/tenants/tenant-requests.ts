@@ -18,6 +18,7 @@ import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
 import { describeTenants, impactOf, offersUnavailable, tenantOf, tenantsOf } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
+import { changeRecoveryMs } from "../routing/forward";
 import { offerDenial, withVisibleOffers } from "./offer-permissions";
 
 type Validating = { readonly validateOnly?: boolean | undefined };
@@ -159,7 +160,8 @@ async function store(call: Call, gateway: Gateway, change: (TenantChange | Offer
   const noResponse = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "No active controller has responded." };
   try {
     const request = { change: JSON.stringify(change), validateOnly: change.validateOnly === true };
-    const reply = await peers.controller().changeTenant(request, callContext(call, gateway, WAIT_MS));
+    const context = { ...callContext(call, gateway, WAIT_MS), recoveryMs: changeRecoveryMs };
+    const reply = await peers.controller().changeTenant(request, context);
     if (reply.errorCode === KafkaError.NOT_CONTROLLER) return noResponse;
     await observer.waitFor(reply.metadataOffset, WAIT_MS);
     return { errorCode: reply.errorCode, errorMessage: reply.errorMessage };

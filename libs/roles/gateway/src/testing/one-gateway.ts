@@ -90,7 +90,7 @@ export interface Brokers {
   read?(brokerId: number, request: ReadRequest, call: CallContext): Promise<unknown>;
   coordinate?(request: KafkaCall): Promise<unknown>;
   waitForMetadata?(offset: number): Promise<void>;
-  control?(request: KafkaCall): Promise<unknown>;
+  control?(request: KafkaCall, call: CallContext): Promise<unknown>;
 }
 
 export const noMemory: ExchangeMemory = {
