@@ -1,6 +1,6 @@
 // The Python environment with librdkafka's client. Other runs than the conformance run use it, too.
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -37,22 +37,25 @@ export function attempt(command, args, options = {}) {
   }
 }
 
-/** Installs confluent-kafka and kafka-python as far as possible, once; never fails. */
+/** kafka-python stands for old clients. The packages after it are what it imports. */
+const packages = [
+  "confluent-kafka",
+  "kafka-python==2.0.2",
+  "six==1.17.0",
+  "python-snappy",
+  "lz4",
+  "zstandard",
+  "crc32c",
+];
+
+/** Installs confluent-kafka and kafka-python as far as possible, once for each list of packages; never fails. */
 export function installPython(say) {
-  if (existsSync(python)) return;
+  const requirements = join(work, "python/requirements.txt");
+  const wanted = packages.join("\n");
+  if (existsSync(requirements) && readFileSync(requirements, "utf8") === wanted) return;
   say("installing confluent-kafka and kafka-python …");
   mkdirSync(work, { recursive: true });
-  if (!attempt("python3", ["-m", "venv", join(work, "python")]).ok) return;
-  attempt(python, [
-    "-m",
-    "pip",
-    "install",
-    "-q",
-    "confluent-kafka",
-    "kafka-python==2.0.2",
-    "python-snappy",
-    "lz4",
-    "zstandard",
-    "crc32c",
-  ]);
+  if (!attempt("python3", ["-m", "venv", "--clear", join(work, "python")]).ok) return;
+  writeFileSync(requirements, wanted);
+  attempt(python, ["-m", "pip", "install", "-q", "-r", requirements]);
 }

@@ -1,6 +1,11 @@
 """Driver for kafka-python, a pure Python client that probes for old versions."""
+import sys
 import time
 
+import six
+
+# The client's own copy of six cannot be imported from Python 3.12 on.
+sys.modules["kafka.vendor.six.moves"] = six.moves
 from kafka import KafkaAdminClient, KafkaConsumer, KafkaProducer, TopicPartition
 from kafka.admin import NewTopic
 from kafka.consumer.subscription_state import ConsumerRebalanceListener
