@@ -9,6 +9,6 @@
     <dependency><groupId>io.apicurio</groupId><artifactId>apicurio-registry-jsonschema-serde-kafka</artifactId><version>${apicurio}</version></dependency>
     <dependency><groupId>io.apicurio</groupId><artifactId>apicurio-registry-protobuf-serde-kafka</artifactId><version>${apicurio}</version></dependency>
     <!-- Maven would choose one that is too old for their Protobuf parser. -->
-    <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.2.20</version></dependency>
+    <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>2.5.0</version></dependency>
   </dependencies>
 </project>
