@@ -37,7 +37,7 @@ export const drivers: readonly Driver[] = [
   },
   {
     name: "go",
-    maker: "confluent-kafka-go 2.13",
+    maker: "confluent-kafka-go 2.16",
     needs: "go",
     install: "go build -mod=mod -buildvcs=false -gcflags='all=-N -l' -o driver .",
     run: "./driver",

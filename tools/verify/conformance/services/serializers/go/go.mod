@@ -1,5 +1,5 @@
 module driver
 
-go 1.25
+go 1.27
 
-require github.com/confluentinc/confluent-kafka-go/v2 v2.13.0
+require github.com/confluentinc/confluent-kafka-go/v2 v2.16.1
