@@ -31,7 +31,7 @@ export class LoginRelay {
   }
 
   async #relay(client: Socket, port: number): Promise<void> {
-    const first = client.read() as Buffer | null;
+    const first = client.read(client.readableLength) as Buffer | null;
     if (first === null) return void client.destroy();
     const cluster = this.#track(connect({ host: "127.0.0.1", port, noDelay: true }));
     cluster.once("close", () => client.end(() => client.destroy()));

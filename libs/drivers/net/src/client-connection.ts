@@ -26,6 +26,7 @@ import { type Arrived, feed, framed, FrameError, FrameReader } from "./frame-rea
 import type { GatheredRequests } from "./gathered-requests";
 import type { Limits } from "./limits";
 import { type MemoryBudget, type MemoryHolder, SMALL_REQUEST_BYTES } from "./memory-budget";
+import { readBuffered } from "./read-buffered";
 import { SendQueue } from "./send-queue";
 import { ProgressCheck } from "./progress-check";
 import type { ClientAddress } from "./remote-address";
@@ -151,7 +152,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     });
     if (options.maxLoginBytes !== undefined) this.reader.limitTo(options.maxLoginBytes, "sasl.server.max.receive.size");
     // The listener may already have looked at its first bytes.
-    const early = accepted.readableLength > 0 ? (accepted.read() as Buffer) : undefined;
+    const early = accepted.readableLength > 0 ? readBuffered(accepted) : undefined;
     if (early !== undefined) this.reader.push(early);
     this.socket = readInto(accepted, this.reader, (arrived) => this.read(arrived));
     this.socket.setNoDelay(true);

@@ -1,15 +1,16 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { until } from "@moldau/e2e-support";
+import { identity, tlsPort } from "./testing/certificates";
 import { Client, serve } from "./testing/serve";
 
 /** A port whose owner looks at the first bytes of a connection before it passes it on. */
-async function sharedPort() {
+async function sharedPort(chunksOf = (first: Buffer) => [first]) {
   let take: (socket: Socket) => void = () => undefined;
   const owner = createServer((socket) => {
-    socket.once("data", (first) => {
+    socket.once("data", (first: Buffer) => {
       socket.pause();
-      socket.unshift(first);
+      for (const chunk of chunksOf(first).reverse()) socket.unshift(chunk);
       take(socket);
     });
   }).listen(0, "127.0.0.1");
@@ -36,4 +37,15 @@ it("serves connections that another server accepted, with the bytes that it has 
   expect(endedBy).toEqual(["not_kafka"]);
   await server.close(100);
   expect(client.closed || (await once(client.socket, "close"))).toBeTruthy();
+});
+
+it.each(["plaintext", "TLS"])("loses no byte of %s that is buffered in several chunks", async (protocol) => {
+  const source = await sharedPort((first) => [first.subarray(0, 3), first.subarray(3)]);
+  const { server } = await serve();
+  const tls = protocol === "TLS" ? tlsPort(identity("localhost")) : undefined;
+  await server.listen({ host: "", port: 0, source, tls });
+  const client = new Client(source.port, true, tls && { rejectUnauthorized: false });
+  client.send("one", "two");
+  await until("the answers", () => client.frames.length === 2 || client.closed);
+  expect(client.texts).toEqual(["one", "two"]);
 });

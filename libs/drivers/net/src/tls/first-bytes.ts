@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { watchWithoutReading } from "../node-internals";
+import { readBuffered } from "../read-buffered";
 import { isNode } from "../runtime";
 import { type SystemCalls, systemCalls } from "../system-calls";
 
@@ -22,8 +23,8 @@ export function onFirstBytes(accepted: Socket, arrived: (first: FirstBytes) => v
   const calls = isNode && accepted.bytesRead === 0 ? systemCalls() : undefined;
   if (calls !== undefined && peekAt(accepted, calls, arrived)) return;
   accepted.once("readable", () => {
-    const bytes = accepted.read() as Buffer | null;
-    if (bytes !== null) arrived({ bytes, areRead: true });
+    const bytes = readBuffered(accepted);
+    if (bytes !== undefined) arrived({ bytes, areRead: true });
   });
 }
 

@@ -12,7 +12,7 @@ afterEach(() => rmSync(dir, { recursive: true }));
 async function dump(...args: string[]): Promise<string> {
   const [out, err] = [new PassThrough(), new PassThrough()];
   await dumpCommand(args, "moldau log dump", { out, err });
-  return String(out.read() ?? "") + String(err.read() ?? "");
+  return String(out.read(out.readableLength) ?? "") + String(err.read(err.readableLength) ?? "");
 }
 
 it("has Kafka's defaults and implied flags", () => {
@@ -62,5 +62,5 @@ it("prints the readable batches, then reports the position of invalid bytes", as
     name: "UsageError",
     message: `Found record size 0 smaller than minimum record overhead (14) in file ${file}.`,
   });
-  expect(String(out.read())).toContain("baseOffset: 0 lastOffset: 0 count: 1");
+  expect(String(out.read(out.readableLength))).toContain("baseOffset: 0 lastOffset: 0 count: 1");
 });

@@ -41,7 +41,7 @@ async function run(...args: string[]): Promise<string> {
     nowMs: () => 0,
     onNewNode: () => marked++,
   });
-  return String(out.read() ?? "");
+  return String(out.read(out.readableLength) ?? "");
 }
 const format = (...more: string[]) => run("format", "-c", config, "-t", CLUSTER, ...more);
 const alice = "SCRAM-SHA-256=[name=alice,password=secret]";

@@ -42,7 +42,7 @@ async function run(...args: string[]): Promise<{ said: string; seeds: Parameters
     operations,
     seedQuorum: async (seed) => void seeds.push(seed),
   });
-  return { said: String(stdout.read() ?? ""), seeds };
+  return { said: String(stdout.read(stdout.readableLength) ?? ""), seeds };
 }
 
 const filesBelow = (path: string) =>
