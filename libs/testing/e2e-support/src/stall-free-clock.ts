@@ -22,6 +22,7 @@ export class StallFreeClock implements Clock {
   /** The real and the own time at the last tick, and how far the own time may move until the next one. */
   #last = { realMs: performance.now(), ownMs: performance.now(), stepMsMax: STEP_MS_MAX };
   #alarm: { readonly dueMs: number; readonly timeout: NodeJS.Timeout } | undefined;
+  #unlistedFileCalls = 0;
 
   readonly nowMs = (): number => Math.floor(this.#wallOriginMs + this.monotonicMs());
   readonly monotonicMs = (): number => {
@@ -45,6 +46,12 @@ export class StallFreeClock implements Clock {
     this.#wallOriginMs += offsetMs;
   }
 
+  /** Omits the time of a file call that Node does not list among its pending calls. */
+  omit<T>(fileCall: Promise<T>): Promise<T> {
+    this.#unlistedFileCalls++;
+    return fileCall.finally(() => this.#unlistedFileCalls--);
+  }
+
   /** From now on, the clock has the speed of real time. Its timers still fire. */
   release(): void {
     clearInterval(this.#ticker);
@@ -56,7 +63,9 @@ export class StallFreeClock implements Clock {
   }
 
   #tick(): void {
-    this.#restart(process.getActiveResourcesInfo().some((name) => FILE_CALL.test(name)) ? 0 : STEP_MS_MAX);
+    const waitsForDisk =
+      this.#unlistedFileCalls > 0 || process.getActiveResourcesInfo().some((name) => FILE_CALL.test(name));
+    this.#restart(waitsForDisk ? 0 : STEP_MS_MAX);
   }
 
   #restart(stepMsMax: number): void {

@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { readFile, stat } from "node:fs/promises";
 import { performance as real } from "node:perf_hooks";
 import { simulateDelay } from "./pauses";
 import { useStallFreeTime } from "./stall-free-time";
@@ -19,14 +19,17 @@ test("a limit does not expire while the process is blocked", async () => {
   expect(Math.max(performance.now() - startMs, Date.now() - wallMs)).toBeLessThan(50);
 });
 
-test("time stands still while file calls are pending", async () => {
+test.each([
+  ["readFile", () => readFile(__filename)],
+  ["stat", () => stat(__filename)],
+])("time stands still while calls of %s are pending", async (_name, fileCall) => {
   let isReading = true;
   const read = async () => {
-    while (isReading) await readFile(__filename);
+    while (isReading) await fileCall();
   };
   const reading = Promise.all([read(), read()]);
   const [startMs, realStartMs] = [performance.now(), real.now()];
-  for (let passedMs = 0; passedMs < 100; passedMs = real.now() - realStartMs) await readFile(__filename);
+  for (let passedMs = 0; passedMs < 100; passedMs = real.now() - realStartMs) await fileCall();
   expect(performance.now() - startMs).toBeLessThan(50);
   isReading = false;
   await reading;

@@ -1,3 +1,4 @@
+import fsPromises from "node:fs/promises";
 import timersPromises from "node:timers/promises";
 import type { Timer } from "@moldau/base";
 import { StallFreeClock } from "./stall-free-clock";
@@ -72,8 +73,16 @@ function installClock(): StallFreeClock {
   // Node's modules outlive the file.
   const realDelay = timersPromises.setTimeout;
   timersPromises.setTimeout = delayOn(clock);
+  // Node 26 runs each of these as one job of its thread pool, and does not list it.
+  const { readFile, writeFile, appendFile } = fsPromises;
+  const wholeFileCalls = { readFile, writeFile, appendFile };
+  for (const [name, call] of Object.entries(wholeFileCalls)) {
+    const omitted = (...args: unknown[]) => clock.omit(Reflect.apply(call, fsPromises, args) as Promise<unknown>);
+    Object.assign(fsPromises, { [name]: omitted });
+  }
   afterAll(() => {
     timersPromises.setTimeout = realDelay;
+    Object.assign(fsPromises, wholeFileCalls);
     clock.release();
   });
   return clock;
