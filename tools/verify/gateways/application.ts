@@ -18,9 +18,9 @@ export const LIBRARIES = ["java", "confluent-kafka", "kafkajs"] as const;
 export type Library = (typeof LIBRARIES)[number];
 
 const sourceOf = (name: string): string => join(__dirname, "clients", name);
-const jars = join(work, "traced-java");
+const jars = join(work, "traced-java-2.34.0");
 const python = join(work, "traced-python/bin/python");
-const AGENT = join(jars, "opentelemetry-javaagent-2.21.0.jar");
+const AGENT = join(jars, "opentelemetry-javaagent-2.34.0.jar");
 const JVM_FLAGS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
 /** Installs the clients if necessary. Returns the reason if that fails. */

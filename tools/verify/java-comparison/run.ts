@@ -11,7 +11,7 @@ import { compareProperties } from "./properties";
 import { compareRules } from "./rules";
 import { compareStores } from "./stores";
 
-const BOUNCY_CASTLE_VERSION = "1.78.1";
+const BOUNCY_CASTLE_VERSION = "1.87";
 
 /** The path of the jar. If Maven cannot fetch it, the stores of Bouncy Castle are reported as skipped. */
 function bouncyCastle(): string {

@@ -19,6 +19,8 @@ const filesAtOnce = 400;
 /** Kafka 4.4 takes the first record of a segment for a gap, unless its offset is 0. */
 const falseGaps = /^ {2}-1 is followed by \d+\n/gm;
 const emptyTitles = /^Non-consecutive offsets in .*\n(?! {2})/gm;
+/** Without native access, the JVM prints a warning about the codecs on standard error, which is compared. */
+const javaOptions = ["-Xmx512m", "--enable-native-access=ALL-UNNAMED"];
 
 const runs = [
   { name: "deep iteration", flags: ["--deep-iteration"], wanted: (path) => /\.(log|snapshot|txnindex)$/.test(path) },
@@ -59,7 +61,7 @@ export function dumpLogCase({ dataDir, classPath = `${jars}/*` }) {
         const some = mine.slice(at, at + filesAtOnce);
         const args = [...flags, "--max-bytes", String(maxBytes), "--files", some.join(",")];
         const kafka = run(scratch, "java", [
-          "-Xmx512m",
+          ...javaOptions,
           "-cp",
           classPath,
           "org.apache.kafka.tools.DumpLogSegments",
@@ -80,7 +82,7 @@ export function dumpLogCase({ dataDir, classPath = `${jars}/*` }) {
       assert(status === 0, `the metadata of ${directory} cannot be exported: ${err}`);
       const args = ["--cluster-metadata-decoder", "--files", out.trim()];
       const kafka = run(scratch, "java", [
-        "-Xmx512m",
+        ...javaOptions,
         "-cp",
         classPath,
         "org.apache.kafka.tools.DumpLogSegments",

@@ -13,7 +13,7 @@ import { describeContract, storeContract } from "../contract/contracts";
 import { checkFencing, checkFormats, checkKills, checkOutage, checkPartitions, type Store } from "../s3/checks";
 import { filesIn, hasReaders, NO_READERS } from "../s3/read-back";
 
-const JARS = join(__dirname, "../../../support/apache-kafka/.work/hadoop-3.4.1");
+const JARS = join(__dirname, "../../../support/apache-kafka/.work/hadoop-3.5.0");
 
 async function checkNamesAndPermissions(store: Store): Promise<void> {
   const write = async (user: string): Promise<void> => {

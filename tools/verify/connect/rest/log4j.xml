@@ -4,6 +4,6 @@
   <artifactId>worker-logging</artifactId>
   <version>1</version>
   <dependencies>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.1</version></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.26.1</version></dependency>
   </dependencies>
 </project>

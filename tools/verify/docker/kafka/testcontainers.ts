@@ -36,7 +36,7 @@ const MODULES: Record<string, Module> = {
     needs: ["python3"],
     variants: ["zookeeper", "kraft"],
     async install() {
-      await sh("python3", "-m", "pip", "install", "--no-compile", "--target", at("python"), "testcontainers==4.15.*");
+      await sh("python3", "-m", "pip", "install", "--no-compile", "--target", at("python"), "testcontainers==4.16.*");
       return ["env", `PYTHONPATH=${at("python")}`, "python3", "start.py"];
     },
   },
@@ -46,7 +46,7 @@ const MODULES: Record<string, Module> = {
     async install() {
       // Version 12 needs a newer Node than this project does.
       const node = `node-${process.platform}-${process.arch}`;
-      const packages = [`${node}@24`, "@testcontainers/kafka@12.2", "kafka-11@npm:@testcontainers/kafka@11"];
+      const packages = [`${node}@26`, "@testcontainers/kafka@12.2", "kafka-11@npm:@testcontainers/kafka@11"];
       await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", "--no-engine-strict", ...packages);
       const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1"];
       const [key, certificate] = [at("key.pem"), at("certificate.pem")];
