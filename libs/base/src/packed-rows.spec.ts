@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { packRows, unpackRows } from "./packed-rows";
 
-it("restores every table of safe whole numbers", () => {
+it("restores every table of safe whole numbers", async () => {
   const tables = fc.array(fc.oneof(fc.nat(200), fc.maxSafeNat()));
-  fc.assert(
+  await fc.assert(
     fc.property(tables, fc.integer({ min: 1, max: 4 }), (values, columns) => {
       expect(unpackRows(packRows(values, columns), columns)).toEqual(values);
     }),

@@ -12,11 +12,14 @@ import { ensureInstalled } from "./install.mjs";
 import { longSpecs, meansWholeRun, withoutLongSpecs } from "./long-specs.cjs";
 import { packages, root } from "./packages.mjs";
 
+const outdated = `Moldau needs Node 26 or newer; this is ${process.versions.node} (${process.execPath}).`;
 const [major, minor] = process.versions.node.split(".").map(Number);
 if (major < 20 || (major === 20 && minor < 19)) {
-  console.error(`Moldau needs Node 20.19 or newer; this is ${process.versions.node} (${process.execPath}).`);
+  console.error(outdated);
   process.exit(2);
 }
+// Scripts that were written for an earlier release may still start or install Moldau with the Node of that release.
+if (major < 26) console.error(`Warning: ${outdated}`);
 
 function run(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });

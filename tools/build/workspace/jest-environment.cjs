@@ -1,6 +1,5 @@
-// Jest's environment for Node, without three costs that a large suite multiplies. It also tells e2e-support when a test times out,
+// Jest's environment for Node, without the costs that a large suite multiplies. It also tells e2e-support when a test times out,
 // and whether all tests of a file run.
-const { AsyncLocalStorage } = require("node:async_hooks");
 const { runInContext } = require("node:vm");
 const { TestEnvironment } = require("jest-environment-node");
 require("./no-cloud-credentials.cjs");
@@ -11,14 +10,6 @@ const STACK_FRAMES = 10;
 /** Globals of hot loops that no test replaces. */
 const CONSTANT_GLOBALS = `Array, ArrayBuffer, BigInt, Boolean, Buffer, DataView, Error, Float64Array, Int32Array, JSON, Map, Math,
   Number, Object, Reflect, RegExp, Set, String, Symbol, Uint8Array, Uint32Array, WeakMap`;
-
-// jest-circus leaves a storage enabled for each file. Before Node 24, every later promise of the worker gets a field for each.
-const usedStorages = new Set();
-const { run } = AsyncLocalStorage.prototype;
-AsyncLocalStorage.prototype.run = function (...args) {
-  usedStorages.add(this);
-  return run.apply(this, args);
-};
 
 module.exports = class Environment extends TestEnvironment {
   constructor(config, context) {
@@ -32,12 +23,6 @@ module.exports = class Environment extends TestEnvironment {
     this.global.Error.stackTraceLimit = STACK_FRAMES;
     // Each read of a sandbox's global passes an interceptor and a proxy. A lexical binding is found before them.
     runInContext(`const { ${CONSTANT_GLOBALS} } = globalThis;`, this.getVmContext());
-  }
-
-  async teardown() {
-    for (const storage of usedStorages) storage.disable();
-    usedStorages.clear();
-    await super.teardown();
   }
 
   handleTestEvent({ name, hook, test, error }, { testTimeout, testNamePattern, hasFocusedTests }) {

@@ -33,7 +33,7 @@ export class LoadConnection {
 
   private constructor(private readonly socket: Socket) {
     socket.setNoDelay(true);
-    socket.on("data", (data) => this.take(data));
+    socket.on("data", (data: Buffer) => this.take(data));
   }
 
   static open(address: string): Promise<LoadConnection> {

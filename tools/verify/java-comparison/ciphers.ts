@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { createServer } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatProperties } from "@moldau/base";
 import { Credentials, tlsSettingsOf } from "@moldau/tls";
 import { type Identity, pemSettings, selfSigned } from "./certificates";
@@ -20,7 +20,10 @@ export async function compareCiphers(
     const exchange = identity.type === "rsa" ? /^TLS_((EC)?DHE_)?RSA_/ : /^TLS_ECDHE_ECDSA_/;
     const isOfTls13 = (suite: string) => /^TLS_(AES|CHACHA)/.test(suite);
     const suites = all.filter((suite) => exchange.test(suite) || isOfTls13(suite));
-    const lists = fc.sample(fc.shuffledSubarray(suites, { minLength: 2, maxLength: 4 }), { seed, numRuns: count });
+    const lists = await fc.sample(fc.shuffledSubarray(suites, { minLength: 2, maxLength: 4 }), {
+      seed,
+      numRuns: count,
+    });
     for (const list of [...suites.map((suite) => [suite]), ...lists]) {
       const expected = list.find(isOfTls13) ?? list[0]!;
       tally.add(list.join(), { java: [expected], moldau: await outcomeOf(() => negotiate(java, identity, list)) });

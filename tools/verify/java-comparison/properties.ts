@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { formatProperties, parseProperties } from "@moldau/base";
 import type { Oracle, Outcome } from "./oracle";
 import { Tally } from "./tally";
@@ -32,7 +32,7 @@ export async function compareProperties(
 ): Promise<Tally> {
   const tally = new Tally("properties files");
   const texts = fc.array(fc.constantFrom(...parts), { maxLength: 12 }).map((each) => `k${each.join("")}z`);
-  for (const text of fc.sample(texts, { seed, numRuns: count })) {
+  for (const text of await fc.sample(texts, { seed, numRuns: count })) {
     const entries = new Map(parseProperties(text).map(({ key, value }) => [key, value]));
     for (const input of [text, formatProperties(entries)]) {
       tally.add(JSON.stringify(input), {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { principalOf, readPrincipalRules } from "@moldau/security";
 import { type Oracle, outcomeOf } from "./oracle";
 import { Tally } from "./tally";
@@ -61,7 +61,7 @@ export async function compareRules(
   const rule = fc
     .tuple(patterns(javaVersion >= 19), fc.constantFrom("<$0>", "x"), fc.constantFrom("", "", "L", "U"))
     .map(([pattern, plain, letters]) => `RULE:${pattern}/${/\((?!\?)/.test(pattern) ? "<$1|$0>" : plain}/${letters}`);
-  const generated = fc.sample(fc.tuple(rule, fc.array(names, { minLength: 12, maxLength: 12 })), {
+  const generated = await fc.sample(fc.tuple(rule, fc.array(names, { minLength: 12, maxLength: 12 })), {
     seed,
     numRuns: count,
   });

@@ -16,7 +16,7 @@ const DEPENDENTS = [
   "@opentelemetry/api@1",
   "@opentelemetry/instrumentation-kafkajs@0",
   "@opentelemetry/sdk-trace-node@2",
-  "@types/node@20",
+  "@types/node@26",
   "reflect-metadata@0.2",
   "rxjs@7",
 ];

@@ -4,7 +4,7 @@ import { inspect, isDeepStrictEqual } from "node:util";
 import type * as Serdes from "@moldau/serdes";
 import { startCluster } from "@moldau/testkit";
 import { buildSync } from "esbuild";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Comparison } from "./comparison";
 
 const date = fc.date({ min: new Date("1900-01-01"), max: new Date("2200-01-01"), noInvalidDate: true });
@@ -67,7 +67,7 @@ export async function compareSerializedValues(
         };
       });
       const before = checked;
-      for (const value of fc.sample(values, { seed, numRuns: 300 })) {
+      for (const value of await fc.sample(values, { seed, numRuns: 300 })) {
         const bytes = await released!.write(value).catch(() => undefined);
         if (bytes === undefined) continue;
         checked++;

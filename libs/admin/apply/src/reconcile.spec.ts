@@ -1,6 +1,6 @@
 // A model test. Seeded edits of files and of the cluster; each run is interrupted before and after each of its writes.
 import { deepStrictEqual } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Driver, Target } from "./cluster/driver";
 import type { Plan } from "./planner/plan";
 import {
@@ -171,7 +171,7 @@ const retentionOf = (topic: Stored | undefined) =>
 
 test("a run that is interrupted at any write can be repeated or rolled back, and touches only what it owns", async () => {
   let interruptions = 0;
-  const property = fc.asyncProperty(fc.array(round, { minLength: 3, maxLength: 6 }), async (rounds) => {
+  const property = fc.property(fc.array(round, { minLength: 3, maxLength: 6 }), async (rounds) => {
     const cluster = new MemoryCluster();
     cluster.create("topic manual", { a: "1" });
     await cluster.apply([resource("topic foreign")], { owner: "theirs" });
@@ -267,7 +267,7 @@ const fileSet = fc
 test("A and then B equals B in an empty cluster, or the plan names each difference and --exact removes it", async () => {
   const edits = fc.array(fc.tuple(fc.constantFrom("topic x", "topic y", "connector c"), settings(1)), { maxLength: 3 });
   const additions = fc.subarray([...ACCESS, "quota user ada"]);
-  const property = fc.asyncProperty(fileSet, edits, additions, fileSet, async (first, edited, added, second) => {
+  const property = fc.property(fileSet, edits, additions, fileSet, async (first, edited, added, second) => {
     const [used, fresh] = [new MemoryCluster(), new MemoryCluster()];
     for (const each of [used, fresh]) each.create("acl allow User:bob read topic literal other *");
     await fresh.apply(second);

@@ -1,8 +1,8 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { epochDays, isoTimestamp, timestampType } from "./temporal-types";
 
 describe("temporal types", () => {
-  it("agree with Date on the calendar", () => {
+  it("agree with Date on the calendar", async () => {
     const dates = fc.date({ min: new Date("0000-01-01"), max: new Date("9999-12-31"), noInvalidDate: true });
     const agrees = (date: Date): void => {
       const seconds = Math.floor(date.getTime() / 1000);
@@ -11,7 +11,7 @@ describe("temporal types", () => {
       );
       expect(isoTimestamp({ seconds, micros: date.getUTCMilliseconds() * 1000 }, 3)).toBe(date.toISOString());
     };
-    fc.assert(fc.property(dates, agrees), { seed: 1 });
+    await fc.assert(fc.property(dates, agrees), { seed: 1 });
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { planReassignment } from "./reassign-plan";
 import { planRebalance } from "./rebalance-plan";
 
@@ -13,8 +13,8 @@ const clusters = fc
     }));
   });
 
-it("every plan uses as many racks and machines for each partition as exist", () => {
-  fc.assert(
+it("every plan uses as many racks and machines for each partition as exist", async () => {
+  await fc.assert(
     fc.property(clusters, fc.integer({ min: 1, max: 3 }), ({ brokers, partitions }, factor) => {
       const { moves } = planRebalance(partitions, brokers);
       const rebalanced = partitions.map(

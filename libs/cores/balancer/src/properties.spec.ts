@@ -1,5 +1,5 @@
 // `ModelCluster` checks the safety of every move. tools/verify/balancer runs the same model with 100,000 partitions.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ModelCluster, type Shape } from "./testing/model-cluster";
 
 const numRuns = Number(process.env["BALANCER_RUNS"] ?? 15);
@@ -14,8 +14,8 @@ const shapes = fc.record<Shape>({
 });
 const plain = { topics: 4, racks: 0, brokersPerMachine: 1, misplaced: 1 };
 
-it("converges to a repaired, drained and spread cluster, and no move makes a partition less safe", () => {
-  fc.assert(
+it("converges to a repaired, drained and spread cluster, and no move makes a partition less safe", async () => {
+  await fc.assert(
     fc.property(shapes, fc.nat(), fc.subarray(["lose", "drain", "add", "fill"]), (shape, seed, events) => {
       const cluster = new ModelCluster(shape, seed);
       const small = cluster.brokers[2]!;
@@ -42,8 +42,8 @@ it("converges to a repaired, drained and spread cluster, and no move makes a par
   );
 });
 
-it("gives a new broker its share of the traffic, after which 10 % of noise moves nothing", () => {
-  fc.assert(
+it("gives a new broker its share of the traffic, after which 10 % of noise moves nothing", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 3, max: 8 }), fc.nat(), (brokers, seed) => {
       const cluster = new ModelCluster({ brokers, partitions: 20 * brokers, ...plain }, seed);
       cluster.addBroker();

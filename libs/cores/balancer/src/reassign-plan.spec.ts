@@ -1,5 +1,5 @@
 import type { BrokerLocation } from "@moldau/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type PlanPartition, planReassignment } from "./reassign-plan";
 
 const brokers = (...ids: number[]): BrokerLocation[] => ids.map((nodeId) => ({ nodeId, rack: null }));
@@ -43,8 +43,8 @@ const setting = fc
     partitions: factors.map(([, replicas], partition) => ({ topic: "t", partition, replicas: [...new Set(replicas)] })),
   }));
 
-it("is always valid, balanced, and spread over as many racks as possible", () => {
-  fc.assert(
+it("is always valid, balanced, and spread over as many racks as possible", async () => {
+  await fc.assert(
     fc.property(setting, ({ brokers: all, factor, partitions }) => {
       const plan = planReassignment(partitions, all, factor);
       const rackOf = (id: number) => all.find(({ nodeId }) => nodeId === id)!.rack ?? String(id);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { planRebalance, type SizedPartition } from "./rebalance-plan";
 
 const brokers = (...ids: number[]) => ids.map((nodeId) => ({ nodeId, rack: null }));
@@ -56,7 +56,7 @@ describe("a plan to rebalance", () => {
     expect(Math.max(...planRebalance(all, targets).brokers.map(({ after }) => after.bytes))).toBe(10);
   });
 
-  it("keeps its guarantees for random clusters", () => {
+  it("keeps its guarantees for random clusters", async () => {
     const cluster = fc
       .record({ nodes: fc.integer({ min: 1, max: 6 }), racks: fc.integer({ min: 0, max: 3 }) })
       .chain(({ nodes, racks }) =>
@@ -74,7 +74,7 @@ describe("a plan to rebalance", () => {
           ),
         }),
       );
-    fc.assert(
+    await fc.assert(
       fc.property(cluster, ({ brokers: targets, partitions }) => {
         const all = partitions.map((each, n) => partition(n, each.replicas, each.bytes));
         const plan = planRebalance(all, targets);

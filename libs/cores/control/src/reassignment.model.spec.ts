@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ReplicaModel } from "./testing/replica-model";
 
 const NODES = [1, 2, 3, 4, 5] as const;
@@ -64,8 +64,8 @@ class ReassignedPartition {
   }
 }
 
-it("loses no acknowledged records and no replicas, whatever fails during reassignments", () => {
-  fc.assert(
+it("loses no acknowledged records and no replicas, whatever fails during reassignments", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const partition = new ReassignedPartition();
       for (const each of steps) partition.apply(each);
@@ -74,8 +74,8 @@ it("loses no acknowledged records and no replicas, whatever fails during reassig
   );
 });
 
-it("completes when every broker is back", () => {
-  fc.assert(
+it("completes when every broker is back", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), (steps) => {
       const partition = new ReassignedPartition();
       for (const each of steps) partition.apply(each);

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { JoinGroupResponse } from "@moldau/protocol";
 import { Shard, type ShardEffect } from "@moldau/shards";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   batchKeyOf,
   type GroupEvent,
@@ -165,8 +165,8 @@ class ImpatientClients {
 }
 
 describe("calls of clients that do not wait", () => {
-  it("are each answered exactly once", () => {
-    fc.assert(
+  it("are each answered exactly once", async () => {
+    await fc.assert(
       fc.property(fc.array(action, { minLength: 10, maxLength: 60 }), (actions) => {
         const clients = new ImpatientClients();
         for (const each of actions) clients.act(each);

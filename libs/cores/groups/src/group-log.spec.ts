@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { batchKeyOf, decodeGroupRecord, encodeGroupRecord, type GroupRecord } from "./index";
 
 const bytes = fc.uint8Array({ maxLength: 20 });
@@ -45,8 +45,8 @@ const groupRecord = fc.record({
 });
 
 describe("log format of groups", () => {
-  it("decodes the records that it encodes", () => {
-    fc.assert(
+  it("decodes the records that it encodes", async () => {
+    await fc.assert(
       fc.property(fc.oneof(offsetRecord, groupRecord), (record) => {
         const { key, value } = encodeGroupRecord(record);
         const read = decodeGroupRecord(key, value);

@@ -1,5 +1,5 @@
 import { Writer, writeConsumerProtocolSubscription } from "@moldau/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { subscribedTopics } from "./subscribed-topics";
 import { bytesOf } from "./testing/words";
 
@@ -30,12 +30,12 @@ describe("subscribedTopics", () => {
     expect(subscribedTopics("consumer", [some, others])).toBeUndefined();
   });
 
-  it("is unknown for truncated bytes, and never throws", () => {
+  it("is unknown for truncated bytes, and never throws", async () => {
     const whole = bytesOf("topics(orders)");
     for (let length = 0; length < 14; length++) {
       expect(subscribedTopics("consumer", [whole.subarray(0, length)])).toBeUndefined();
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         subscribedTopics("consumer", [bytes]);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { applyRecords, imageOf } from "./builder";
 import { diffImages } from "./diff";
 import { packEntry, unpackEntry } from "./entry";
@@ -192,8 +192,8 @@ function build(steps: readonly Step[]) {
 }
 
 describe("a snapshot", () => {
-  it("restores the image that it was made from", () => {
-    fc.assert(
+  it("restores the image that it was made from", async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const image = build(steps);
         const records = [...recordsOf(image)];
@@ -212,8 +212,8 @@ describe("a snapshot", () => {
 });
 
 describe("an entry of the metadata log", () => {
-  it("returns the records that were packed into it, and refuses truncated bytes", () => {
-    fc.assert(
+  it("returns the records that were packed into it, and refuses truncated bytes", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 20 }), (records) => {
         const bytes = packEntry(records);
         expect(unpackEntry(bytes).map((each) => [...each])).toEqual(records.map((each) => [...each]));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { KafkaError } from "@moldau/base";
 import { BATCHES_KEPT } from "./producers";
 import { PartitionReplica } from "./partition-replica";
@@ -22,8 +22,8 @@ function leaderOf(replicas: number[], minInsyncReplicas: number, isr: readonly n
 }
 
 describe("sequences", () => {
-  it("wrap around: a batch is followed by its last sequence plus one", () => {
-    fc.assert(
+  it("wrap around: a batch is followed by its last sequence plus one", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 0, max: MAX_SEQUENCE }), fc.integer({ min: 1, max: 1000 }), (base, records) => {
         const next = addToSequence(base, records);
         expect(next).toBe(Number((BigInt(base) + BigInt(records)) % 2n ** 31n));
@@ -37,8 +37,8 @@ describe("an idempotent producer that repeats and reorders", () => {
   // The producer sends batches in order. Each may be repeated while it is among the last five, or arrive too late or too early.
   const send = fc.record({ batch: fc.integer({ min: 0, max: 20 }), again: fc.integer({ min: 0, max: 7 }) });
 
-  it("never gets a duplicate or a gap into the log", () => {
-    fc.assert(
+  it("never gets a duplicate or a gap into the log", async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 0, max: MAX_SEQUENCE }),
         fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 1, maxLength: 20 }),
@@ -79,8 +79,8 @@ describe("an idempotent producer that repeats and reorders", () => {
     );
   });
 
-  it("gets the same answers from a replica that was loaded from snapshot and log", () => {
-    fc.assert(
+  it("gets the same answers from a replica that was loaded from snapshot and log", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.record({ producerId: fc.integer({ min: 1, max: 3 }), records: fc.integer({ min: 1, max: 4 }) }), {
           minLength: 1,
@@ -128,8 +128,8 @@ describe("a leader with followers", () => {
     fc.record({ kind: fc.constant("metadata" as const) }),
   );
 
-  it("acknowledges with acks=all only what the controller's whole ISR has, and never lowers the high watermark", () => {
-    fc.assert(
+  it("acknowledges with acks=all only what the controller's whole ISR has, and never lowers the high watermark", async () => {
+    await fc.assert(
       fc.property(
         firstIsr,
         fc.integer({ min: 1, max: 3 }),

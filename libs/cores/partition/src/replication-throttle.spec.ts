@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isThrottled, readThrottledReplicas, ReplicationThrottle } from "./replication-throttle";
 
 const SECOND = 1000;
@@ -33,8 +33,8 @@ it("allows nothing after the first bytes with a limit of 0, and counts all bytes
   expect(throttle.isExceeded(10_999)).toBe(true);
 });
 
-it("keeps a reader that checks before each read at the limit, not below it", () => {
-  fc.assert(
+it("keeps a reader that checks before each read at the limit, not below it", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 100, max: 10_000 }),
       fc.array(fc.record({ bytes: fc.integer({ min: 1, max: 1000 }), pauseMs: fc.integer({ min: 1, max: 300 }) }), {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type QuotaEntry } from "./quota-entry";
 import { QuotaTable } from "./quota-table";
 
@@ -47,8 +47,8 @@ const entries = fc
   );
 const who = fc.record({ user: fc.constantFrom("a", "b", "c"), clientId: fc.constantFrom("a", "b", "c") });
 
-it("applies the most specific quota", () => {
-  fc.assert(
+it("applies the most specific quota", async () => {
+  await fc.assert(
     fc.property(entries, who, (all, client) => {
       const table = new QuotaTable(KEY, all);
       expect(table.of(client).limit).toBe(naive(all, client.user, client.clientId));
@@ -58,8 +58,8 @@ it("applies the most specific quota", () => {
   );
 });
 
-it("lets clients share a quota that does not distinguish them", () => {
-  fc.assert(
+it("lets clients share a quota that does not distinguish them", async () => {
+  await fc.assert(
     fc.property(entries, who, who, (all, one, other) => {
       const table = new QuotaTable(KEY, all);
       const [a, b] = [table.of(one), table.of(other)];

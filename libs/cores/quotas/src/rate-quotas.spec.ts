@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { QuotaKey } from "./quota-keys";
 import { RateQuotas } from "./rate-quotas";
 
@@ -9,8 +9,8 @@ const forClient = (limit: number, clientId: string | null = "c") => ({
   values: new Map([[QuotaKey.PRODUCER_BYTE_RATE, limit]]) as Map<string, number>,
 });
 
-it("keeps a client that obeys the throttle times within its quota", () => {
-  fc.assert(
+it("keeps a client that obeys the throttle times within its quota", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1_000, max: 10_000_000 }),
       fc.array(fc.double({ min: 0.001, max: 0.4, noNaN: true }), { minLength: 1, maxLength: 10 }),

@@ -111,8 +111,8 @@ function tryDecode(bytes: Uint8Array): RaftMessage | undefined {
   }
 }
 
-it("reads back every message that it writes", () => {
-  fc.assert(
+it("reads back every message that it writes", async () => {
+  await fc.assert(
     fc.property(message, (original) => {
       expect(decodeRaftMessage(encodeRaftMessage(original), address)).toEqual(original);
     }),
@@ -120,8 +120,8 @@ it("reads back every message that it writes", () => {
   );
 });
 
-it("refuses a message that is incomplete or followed by other bytes", () => {
-  fc.assert(
+it("refuses a message that is incomplete or followed by other bytes", async () => {
+  await fc.assert(
     fc.property(message, fc.nat(), (original, cut) => {
       const bytes = encodeRaftMessage(original);
       expect(tryDecode(bytes.subarray(0, cut % bytes.length))).toBeUndefined();
@@ -130,8 +130,8 @@ it("refuses a message that is incomplete or followed by other bytes", () => {
   );
 });
 
-it("throws only RaftDecodeErrors for random bytes and damaged messages", () => {
-  fc.assert(
+it("throws only RaftDecodeErrors for random bytes and damaged messages", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), message, fc.nat(), fc.nat(255), (noise, original, at, value) => {
       tryDecode(noise);
       const bytes = encodeRaftMessage(original);
@@ -157,8 +157,8 @@ it("does not allocate memory for a count that exceeds the message", () => {
   expect(() => decodeRaftMessage(bytes, address)).toThrow(/2147483647 elements do not fit/);
 });
 
-it("reads back configurations and refuses one that lists a node twice", () => {
-  fc.assert(
+it("reads back configurations and refuses one that lists a node twice", async () => {
+  await fc.assert(
     fc.property(configuration, (original) => {
       expect(decodeConfiguration(encodeConfiguration(original))).toEqual(original);
     }),

@@ -95,7 +95,7 @@ it("writes the bytes, and computes the GUIDs, of Confluent's registry", () => {
   expect(lines).toEqual(readFileSync(join(__dirname, "../testdata/topic-records.txt"), "utf8").trim().split(/\r?\n/));
 });
 
-it("compaction changes nothing, and an id never stands for a second schema", () => {
+it("compaction changes nothing, and an id never stands for a second schema", async () => {
   const step = fc.tuple(fc.nat(4), fc.constantFrom("a", "b", ":.eu:a"), fc.integer({ min: 1, max: 4 }), fc.boolean());
   const view = () => schemas.subjectNames({ deleted: true }).map((name) => schemas.versionsOf(name, { deleted: true }));
   const property = fc.property(fc.array(step, { minLength: 40, maxLength: 60 }), (steps) => {
@@ -125,7 +125,7 @@ it("compaction changes nothing, and an id never stands for a second schema", () 
       }
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 30 });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
 it("metadata is inherited between defaults and overrides, and a producer without it finds its version", () => {

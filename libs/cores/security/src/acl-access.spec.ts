@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { AclEntry } from "@moldau/metadata";
 import { AclsUnknown } from "./access";
 import { AclAccess, type Denial } from "./acl-access";
@@ -214,7 +214,7 @@ function naive(
   return mine.some((acl) => acl.permissionType === AclPermission.ALLOW && is(acl, ...more));
 }
 
-it("decides like the plain rules, while ACLs come and go", () => {
+it("decides like the plain rules, while ACLs come and go", async () => {
   const name = fc.stringMatching(/^[ab]{1,3}$/);
   const user = fc.constantFrom("u", "v");
   const host = fc.constantFrom("h", "i");
@@ -236,7 +236,7 @@ it("decides like the plain rules, while ACLs come and go", () => {
     dropped: fc.array(fc.nat(30)),
     asked: fc.array(question),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(step, { maxLength: 6 }), (opensUncovered, steps) => {
       const { ask, source } = access([], { opensUncovered });
       let round = 0;

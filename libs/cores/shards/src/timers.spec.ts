@@ -1,15 +1,15 @@
 import { Timeline } from "@moldau/timeline";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Timers } from "./timers";
 
 describe("Timers", () => {
-  it("fires the same timers as a plain map of deadlines", () => {
+  it("fires the same timers as a plain map of deadlines", async () => {
     const step = fc.oneof(
       fc.record({ do: fc.constant("schedule" as const), key: fc.nat(6), at: fc.nat(50) }),
       fc.record({ do: fc.constant("cancel" as const), key: fc.nat(6), at: fc.constant(0) }),
       fc.record({ do: fc.constant("advance" as const), key: fc.constant(0), at: fc.nat(10) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const timers = new Timers(new Timeline());
         const model = new Map<string, number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { combineBatches, type StateBatch } from "./state-batches";
 
 const batch = fc
@@ -12,8 +12,8 @@ const rankOf = ({ deliveryState, deliveryCount }: StateBatch) =>
 const at = (batches: readonly StateBatch[], offset: number) =>
   batches.filter(({ firstOffset, lastOffset }) => firstOffset <= offset && offset <= lastOffset);
 
-it("each offset has the furthest state that was written, in whatever order the writes arrive", () => {
-  fc.assert(
+it("each offset has the furthest state that was written, in whatever order the writes arrive", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(batch, { maxLength: 5 }), { maxLength: 6 }), fc.nat(20), (writes, startOffset) => {
       const apply = (all: StateBatch[][]) =>
         all.reduce<readonly StateBatch[]>((stored, write) => combineBatches(stored, write, startOffset), []);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Timeline, TimelineMap, TimelineSet, TimelineValue } from "./index";
 
 describe("Timeline", () => {
@@ -84,7 +84,7 @@ describe("Timeline", () => {
     expect(map.has("a")).toBe(true);
   });
 
-  it("matches copies of the whole state after random operations", () => {
+  it("matches copies of the whole state after random operations", async () => {
     const step = fc.oneof(
       fc.record({ do: fc.constant("set" as const), key: fc.nat(5), value: fc.nat(100) }),
       fc.record({ do: fc.constant("delete" as const), key: fc.nat(5) }),
@@ -93,7 +93,7 @@ describe("Timeline", () => {
       fc.record({ do: fc.constant("revert" as const), pick: fc.nat(10) }),
       fc.record({ do: fc.constant("forget" as const), pick: fc.nat(10) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
         const timeline = new Timeline();
         const map = new TimelineMap<number, number>(timeline);

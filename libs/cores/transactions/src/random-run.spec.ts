@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type RandomEvent, RandomRun } from "./testing/random-run";
 import type { TransactionVersion } from "./index";
 
@@ -34,16 +34,16 @@ const SEEN_IN_EACH = [
 ];
 
 describe("transactions under random events", () => {
-  it.each([0, 1, 2] as TransactionVersion[])("keep all rules with transaction.version %s", (version) => {
+  it.each([0, 1, 2] as TransactionVersion[])("keep all rules with transaction.version %s", async (version) => {
     const seen = new Map<string, number>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(randomEvent, { minLength: 100, maxLength: 400, size: "max" }), (events) => {
         const run = new RandomRun(version);
         for (const each of events) run.apply(each);
         run.settle();
         for (const [what, count] of run.seen) seen.set(what, (seen.get(what) ?? 0) + count);
       }),
-      { numRuns: 60, interruptAfterTimeLimit: 20_000 },
+      { numRuns: 60, plugins: [fc.interruptAfterTimeLimit(20_000)] },
     );
     const wanted = [...SEEN_IN_EACH, "needs a producer id", "retries of an end with the same answer"];
     expect(wanted.filter((what) => (seen.get(what) ?? 0) === 0)).toEqual([]);

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { ProtocolError } from "@moldau/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   decodeTransactionRecord,
   encodeTransactionRecord,
@@ -56,9 +56,9 @@ const value = fc.record({
 });
 
 describe("log format of transactions", () => {
-  it("decodes the records that it encodes", () => {
+  it("decodes the records that it encodes", async () => {
     const record = fc.record({ transactionalId: fc.string(), value: fc.option(value) });
-    fc.assert(
+    await fc.assert(
       fc.property(record, (record) => {
         // An id without a transaction has no partitions.
         const written = record.value?.status === "Empty" ? { ...record.value, partitions: [] } : record.value;

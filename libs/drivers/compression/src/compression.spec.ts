@@ -25,8 +25,8 @@ it("knows codecs by Kafka's names", () => {
 });
 
 describe.each(codecs)("codec %i", (codec) => {
-  it("round-trips anything", () => {
-    fc.assert(
+  it("round-trips anything", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 5000 }), (data) => {
         const again = decompress(codec, compress(codec, data), 5000);
         expect(Buffer.compare(again, data)).toBe(0);
@@ -57,9 +57,9 @@ describe.each(packed)("codec %i, malicious input", (codec) => {
     expect(error.message).toContain(named(codec));
   });
 
-  it("truncated, changed or random input causes a CompressionError or output within the limit", () => {
+  it("truncated, changed or random input causes a CompressionError or output within the limit", async () => {
     const good = compress(codec, wordy(3000));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(good.length), fc.nat(good.length - 1), fc.nat(255), (end, at, byte) => {
         const bad = Uint8Array.from(good);
         bad[at] = byte;
@@ -67,7 +67,7 @@ describe.each(packed)("codec %i, malicious input", (codec) => {
       }),
       { numRuns: 400 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (random) => tryOut(codec, random)),
       { numRuns: 200 },
     );

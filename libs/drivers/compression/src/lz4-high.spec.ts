@@ -26,15 +26,15 @@ const repetitive = fc
     return bytes;
   });
 
-it("round-trips at every level", () => {
-  fc.assert(
+it("round-trips at every level", async () => {
+  await fc.assert(
     fc.property(repetitive, fc.constantFrom(...levels), (data, level) => {
       const frame = lz4CompressHigh(data, level);
       expect(Buffer.compare(decompress(3, frame, data.length), data)).toBe(0);
     }),
     { numRuns: 40 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.constantFrom(...levels), (data, level) => {
       expect(Buffer.compare(decompress(3, lz4CompressHigh(data, level), data.length), data)).toBe(0);
     }),

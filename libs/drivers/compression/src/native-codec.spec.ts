@@ -23,13 +23,16 @@ const data = fc.oneof(
 it.each([
   ["snappy", 2, snappy.compressSync, (bytes: Buffer) => snappy.uncompressSync(snappyCompressBlock(bytes))],
   ["lz4-napi", 3, lz4.compressFrameSync, (bytes: Buffer) => lz4.decompressFrameSync(Buffer.from(compress(3, bytes)))],
-] as const)("without %s, the codec warns once and exchanges data with that package", (name, codec, write, read) => {
-  const warn = jest.spyOn(process, "emitWarning").mockReturnValue().mockClear();
-  const exchanges = (bytes: Buffer) =>
-    bytes.equals(decompress(codec, write(bytes), bytes.length)) && bytes.equals(read(bytes) as Buffer);
-  fc.assert(fc.property(data, exchanges), { numRuns: 30 });
-  expect(warn.mock.calls).toEqual([[expect.stringContaining(`npm install ${name}`), "MoldauWarning"]]);
-});
+] as const)(
+  "without %s, the codec warns once and exchanges data with that package",
+  async (name, codec, write, read) => {
+    const warn = jest.spyOn(process, "emitWarning").mockReturnValue().mockClear();
+    const exchanges = (bytes: Buffer) =>
+      bytes.equals(decompress(codec, write(bytes), bytes.length)) && bytes.equals(read(bytes) as Buffer);
+    await fc.assert(fc.property(data, exchanges), { numRuns: 30 });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`npm install ${name}`), "MoldauWarning"]]);
+  },
+);
 
 it("rejects an LZ4 match that begins before the output", () => {
   const frame = Buffer.from("04224d18604082" + "05000000" + "1061020000" + "00000000", "hex");

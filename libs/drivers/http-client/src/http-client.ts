@@ -6,7 +6,7 @@ import type {
   IncomingMessage,
   OutgoingHttpHeaders,
 } from "node:http";
-import { isIP, type LookupFunction } from "node:net";
+import { isIP, type LookupFunction, type SocketConstructorOpts } from "node:net";
 import type { ConnectionOptions } from "node:tls";
 import { offAbort, onAbort, timerMs } from "@moldau/base";
 import { hostOf, portOf, standardProxyOf, userHeader } from "./proxies";
@@ -51,7 +51,7 @@ export interface HttpSettings extends ExchangeOptions {
   tls?: (() => Promise<ConnectionOptions | undefined> | ConnectionOptions | undefined) | undefined;
   /** Default: `standardProxyOf`. */
   proxy?: (url: URL) => Promise<URL | undefined> | URL | undefined;
-  agent?: AgentOptions;
+  agent?: AgentOptions & Pick<SocketConstructorOpts, "onread">;
 }
 
 export const RESPONSE_BYTES_MAX = 16 * 1024 * 1024;

@@ -1,5 +1,5 @@
 import { BufferPool } from "@moldau/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { framed, FrameError, FrameReader } from "./frame-reader";
 
 function collect(maxFrameBytes = 100 * 1024 * 1024): { reader: FrameReader; frames: Buffer[] } {
@@ -39,13 +39,13 @@ it("cuts the same frames at every split position", () => {
   }
 });
 
-it("cuts the same frames of any sizes however they arrive, pushed or read in place", () => {
+it("cuts the same frames of any sizes however they arrive, pushed or read in place", async () => {
   const sizes = fc.oneof(
     fc.nat(100),
     fc.integer({ min: 30_000, max: 70_000 }),
     fc.integer({ min: 100_000, max: 300_000 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(sizes, { maxLength: 6 }),
       fc.array(fc.oneof(fc.integer({ min: 1, max: 6 }), fc.integer({ min: 1, max: 100_000 })), { minLength: 1 }),
@@ -182,8 +182,8 @@ it.each([
   }
 });
 
-it("throws nothing but FrameError, whatever arrives", () => {
-  fc.assert(
+it("throws nothing but FrameError, whatever arrives", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 40 })), (chunks) => {
       const { reader } = collect(20);
       try {

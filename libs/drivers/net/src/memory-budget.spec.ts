@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MemoryBudget, type MemoryHolder } from "./memory-budget";
 
 const READ = 64 * 1024;
@@ -30,12 +30,12 @@ class Sender implements MemoryHolder {
   }
 }
 
-it("requests that fill the budget together all complete; they exceed it by one request and one read of each", () => {
-  fc.assert(
+it("requests that fill the budget together all complete; they exceed it by one request and one read of each", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 1, max: 30 * READ }), { minLength: 1, maxLength: 20 }),
       fc.integer({ min: READ, max: 60 * READ }),
-      fc.infiniteStream(fc.nat()),
+      fc.iterator(fc.nat(), { minLength: Infinity }),
       (lengths, maxBytes, turns) => {
         const budget = new MemoryBudget(maxBytes);
         const senders = lengths.map((length) => new Sender(budget, length));

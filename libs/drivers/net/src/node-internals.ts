@@ -95,7 +95,7 @@ function takeHandle(accepted: Socket): Handle | undefined {
 /** Returns a socket that replaces a plaintext one, or undefined if that one has to stay. */
 export function withDirectReads(accepted: Socket, onread: DirectReads): Socket | undefined {
   const handle = takeHandle(accepted);
-  return handle && new Socket({ handle, onread } as ConstructorParameters<typeof Socket>[0]);
+  return handle && new Socket({ handle, onread } as unknown as ConstructorParameters<typeof Socket>[0]);
 }
 
 /** The keys under which a socket stores its option `onread`; undefined for each that is missing. */

@@ -1,5 +1,5 @@
 import { MemoryDisk } from "@moldau/memory-disk";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { directoryStore } from "./directory/directory-store";
 import type { ObjectStore } from "./object-store";
 import { overlayStore, pinListing } from "./overlay-store";
@@ -20,7 +20,7 @@ async function contentOf(store: ObjectStore): Promise<Map<string, string>> {
 
 it("behaves as a copy of its base, and leaves the base unchanged", () =>
   fc.assert(
-    fc.asyncProperty(fc.uniqueArray(key), fc.array(step), async (initial, steps) => {
+    fc.property(fc.uniqueArray(key), fc.array(step), async (initial, steps) => {
       const base = directoryStore("/base", new MemoryDisk());
       for (const key of initial) await base.put(key, Buffer.from("initial"));
       const before = await contentOf(base);

@@ -2,7 +2,7 @@
 import { parseSchema } from "@moldau/avro";
 import { Decimal, type Field, type Row, Types } from "@moldau/rows";
 import { compileSchema } from "@moldau/schema-codecs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { avroBinding } from "./avro/avro-binding";
 import { directReader } from "./avro/direct-reader";
 import { directWriter } from "./avro/direct-writer";
@@ -39,9 +39,9 @@ describe("the JSON scanner", () => {
   const type = Types.struct(fields);
   const [read, write] = [jsonReader(type), jsonWriter(type)];
 
-  it("reads what was written, and any part of it", () => {
+  it("reads what was written, and any part of it", async () => {
     const [scan, scanPart] = [jsonScanner(fields), jsonScanner([fields[4]!])];
-    fc.assert(
+    await fc.assert(
       fc.property(rows, (row) => {
         const payload = Buffer.from(write(row));
         expect(scan(payload)).toEqual(row);
@@ -51,11 +51,11 @@ describe("the JSON scanner", () => {
     );
   });
 
-  it("accepts a damaged record only with the general reader's result", () => {
+  it("accepts a damaged record only with the general reader's result", async () => {
     const scan = jsonScanner(fields.slice(1, 5));
     const readPart = jsonReader(Types.struct(fields.slice(1, 5)));
     const bytes = fc.constantFrom(...Buffer.from('"\\{}[],:-+.01 \nlx'), 0, 0xff);
-    fc.assert(
+    await fc.assert(
       fc.property(rows, fc.nat(), bytes, (row, at, byte) => {
         const payload = damaged(Buffer.from(write(row)), at, byte);
         const scanned = scan(payload);
@@ -93,8 +93,8 @@ describe("the direct Avro codec", () => {
   const [codec, general] = [compileSchema(source).codec(), avroBinding(schema)];
   const direct = { read: directReader(schema, general.type)!, write: directWriter(schema, general.type)! };
 
-  it("agrees with the general codec, also on damaged records", () => {
-    fc.assert(
+  it("agrees with the general codec, also on damaged records", async () => {
+    await fc.assert(
       fc.property(rows, fc.nat(), fc.nat(255), (row, at, byte) => {
         const payload = Buffer.from(direct.write(row));
         expect(payload).toEqual(Buffer.from(codec.encode(general.write(row), "avro-json")));
@@ -116,9 +116,9 @@ describe("the direct Avro codec", () => {
   });
 });
 
-it("writes a BIGINT in the KAFKA format as Java does", () => {
+it("writes a BIGINT in the KAFKA format as Java does", async () => {
   const { write } = rowCodec({ name: "KAFKA" }, fieldsOf({ L: Types.BIGINT }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), (value) => (write([value]) as Buffer).readBigInt64BE() === BigInt(value)),
     RUNS,
   );

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Decimal, type Rounding } from "./decimal";
 import { shortestFloat } from "./float";
 import { addInt64, divideInt64, int64, multiplyInt64, parseInt64, remainderInt64, subtractInt64 } from "./int64";
@@ -44,7 +44,7 @@ describe("Decimal", () => {
 });
 
 describe("BIGINT", () => {
-  it("computes as 64-bit integers do, with one representation for each value", () => {
+  it("computes as 64-bit integers do, with one representation for each value", async () => {
     const near = (center: bigint) => fc.bigInt({ min: center - 3n, max: center + 3n });
     const long = fc.oneof(
       near(0n),
@@ -52,7 +52,7 @@ describe("BIGINT", () => {
       near(-(2n ** 53n)),
       fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(long, long, (x, y) => {
         const [a, b] = [int64(x), int64(y)];
         expect([addInt64(a, b), subtractInt64(a, b), multiplyInt64(a, b)]).toEqual([x + y, x - y, x * y].map(int64));
@@ -66,8 +66,8 @@ describe("BIGINT", () => {
 });
 
 describe("times", () => {
-  it("agrees with Date", () => {
-    fc.assert(
+  it("agrees with Date", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: -719_528, max: 2_932_896 }), fc.nat(DAY_MS - 1), (days, time) => {
         const ms = days * DAY_MS + time;
         expect(`${formatTimestamp(ms)}Z`).toBe(new Date(ms).toISOString());

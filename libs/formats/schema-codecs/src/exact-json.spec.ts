@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ExactNumber, parseJson, printJson } from ".";
 
 it.each([
@@ -27,14 +27,14 @@ it("only a number that a double cannot hold gets another type", () => {
   expect(() => new ExactNumber('1,"admin":true')).toThrow("is not a JSON number");
 });
 
-it("agrees with JSON.parse and JSON.stringify on ordinary values", () => {
+it("agrees with JSON.parse and JSON.stringify on ordinary values", async () => {
   const ordinary = (_key: string, each: unknown) => (typeof each === "number" && Math.abs(each) > 1e15 ? 1 : each);
   const property = fc.property(fc.jsonValue({ stringUnit: "binary" }), fc.nat(2), (value, indent) => {
     // The exponent selects the exact parser.
     const text = JSON.stringify([value, 1e-7], ordinary, indent);
     expect(printJson(parseJson(text), indent)).toBe(text);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 it.each(['{"a":1,"a":2}', '[{"b":{"a":1,"\\u0061":1}}]'])("rejects the duplicate key in %s", (text) => {

@@ -1,7 +1,7 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseJson, printJson, withSortedKeys } from "./index";
 
-it("what is printed means what was read", () => {
+it("what is printed means what was read", async () => {
   const property = fc.property(
     fc.json({ stringUnit: "binary-ascii", maxDepth: 3 }),
     fc.boolean(),
@@ -9,7 +9,7 @@ it("what is printed means what was read", () => {
       expect(JSON.parse(printJson(withSortedKeys(parseJson(text, { exactDecimals }))))).toEqual(JSON.parse(text));
     },
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 it.each([

@@ -1,5 +1,5 @@
 import { type Command, parseStatement } from "@moldau/sql";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { prepare } from "./prepare";
 import { shop } from "./testing/workbench";
 
@@ -11,7 +11,7 @@ const record = fc.record({
 });
 
 it("gives hopping windows the same results from slices as from a state for each window, also with late rows and restarts", async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.integer({ min: 4, max: 10 }),
     fc.integer({ min: 1, max: 3 }),
     fc.nat(5),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { violationsOf } from "./check";
 import type { HistoryEvent, PollEvent, SendEvent } from "./events";
 import type { Invariant } from "./findings";
@@ -8,8 +8,8 @@ import { numbersFrom, validHistory } from "./testing/log-model";
 
 const seeds = fc.integer({ min: 1, max: 1_000_000 });
 
-it("finds no violation in histories of a simple log model", () => {
-  fc.assert(
+it("finds no violation in histories of a simple log model", async () => {
+  await fc.assert(
     fc.property(seeds, fc.integer({ min: 1, max: 600 }), (seed, steps) => {
       expect(violationsOf(validHistory(seed, steps))).toEqual([]);
     }),
@@ -17,8 +17,8 @@ it("finds no violation in histories of a simple log model", () => {
   );
 });
 
-it("finds no violation after writing and merging the files of several recorders", () => {
-  fc.assert(
+it("finds no violation after writing and merging the files of several recorders", async () => {
+  await fc.assert(
     fc.property(seeds, (seed) => {
       const events = validHistory(seed, 300);
       const files = new Map<string, string>();
@@ -179,9 +179,9 @@ const corruptions: Record<Exclude<Invariant, `share-${string}`>, Corruption> = {
 
 it.each(Object.entries(corruptions) as [Invariant, Corruption][])(
   "reports %s for a history with that corruption",
-  (invariant, corrupt) => {
+  async (invariant, corrupt) => {
     let tried = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const below = numbersFrom(seed + 7);
         const corrupted = corrupt(validHistory(seed, 300), (from) => from[below(from.length)]);

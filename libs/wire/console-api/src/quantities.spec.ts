@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { parseQuantity, printQuantity, type Unit } from "./quantities";
 
 const measure = (unit: Unit | null) => ({ unit, unlimited: "-1" });
@@ -31,7 +31,7 @@ it.each([
   expect(parseQuantity(text, measure(unit))).toHaveProperty("problem");
 });
 
-it("accepts whatever it displays, without changing the value", () => {
+it("accepts whatever it displays, without changing the value", async () => {
   expect(["604800000", "90000", "1001"].map((ms) => printQuantity(ms, measure("ms")))).toEqual([
     "7 d",
     "90 s",
@@ -43,5 +43,5 @@ it("accepts whatever it displays, without changing the value", () => {
     const value = String(count * factor);
     expect(parseQuantity(printQuantity(value, measure(unit)) ?? value, measure(unit))).toEqual({ value });
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

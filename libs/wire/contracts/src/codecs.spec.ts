@@ -1,5 +1,5 @@
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
-import fc, { type Arbitrary } from "fast-check";
+import * as fc from "fast-check";
 import { frameAround } from "./frame-codec";
 import type { Codec, GeneratedType, Outgoing } from "./codec";
 import { codecOf, codecs } from "./codecs";
@@ -40,7 +40,7 @@ const bytes = fc.oneof(
   fc.uint8Array({ maxLength: 300 }),
   fc.integer({ min: 0, max: 20_000 }).map((n) => new Uint8Array(n).fill(n)),
 );
-const few = <T>(of: Arbitrary<T>) => fc.array(of, { maxLength: 4 });
+const few = <T>(of: fc.Arbitrary<T>) => fc.array(of, { maxLength: 4 });
 
 const appendRequest = fc.record<AppendRequest>({
   acks: int32,
@@ -158,10 +158,10 @@ const frameHead = {
 const frame = fc.record<Frame>({ ...frameHead, payload: bytes });
 
 describe("hand-written and generated codecs are compatible in both directions", () => {
-  function same<T>(name: string, type: GeneratedType<T>, messages: Arbitrary<T>): void {
-    it(name, () => {
+  function same<T>(name: string, type: GeneratedType<T>, messages: fc.Arbitrary<T>): void {
+    it(name, async () => {
       const codec = codecOf(type);
-      fc.assert(
+      await fc.assert(
         fc.property(messages, (message) => {
           const expected = type.encode(message).finish();
           const actual = codec.encode(message);
@@ -180,8 +180,8 @@ describe("hand-written and generated codecs are compatible in both directions", 
   same("KafkaAnswer", KafkaAnswer, kafkaAnswer);
   same("Frame", Frame, frame);
 
-  it("a frame written around its message", () => {
-    fc.assert(
+  it("a frame written around its message", async () => {
+    await fc.assert(
       fc.property(
         fc.record(frameHead),
         fc.oneof(appendRequest, fc.constant(AppendRequest.decode(new Uint8Array()))),
@@ -253,16 +253,17 @@ it("skips fields that a newer version added", () => {
 });
 
 describe("malicious input causes an error", () => {
-  const messages: [string, Codec<unknown>, Uint8Array][] = [
-    ["AppendRequest", codecs.AppendRequest as Codec<unknown>, sample(codecs.AppendRequest, appendRequest)],
-    ["ReadReply", codecs.ReadReply as Codec<unknown>, sample(codecs.ReadReply, readReply)],
-    ["Frame", codecs.Frame as Codec<unknown>, sample(codecs.Frame, frame)],
+  const messages: [string, Codec<unknown>, fc.Arbitrary<unknown>][] = [
+    ["AppendRequest", codecs.AppendRequest as Codec<unknown>, appendRequest],
+    ["ReadReply", codecs.ReadReply as Codec<unknown>, readReply],
+    ["Frame", codecs.Frame as Codec<unknown>, frame],
   ];
-  it.each(messages)("%s cut anywhere decodes to less or throws WireError", (_, codec, whole) => {
+  it.each(messages)("%s cut anywhere decodes to less or throws WireError", async (_, codec, arbitrary) => {
+    const whole = await sample(codec, arbitrary);
     for (let length = 0; length < whole.length; length++) decodeOrWireError(codec, whole.subarray(0, length));
   });
-  it.each(messages)("%s of random bytes decodes or throws WireError", (_, codec) => {
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => decodeOrWireError(codec, bytes)));
+  it.each(messages)("%s of random bytes decodes or throws WireError", async (_, codec) => {
+    await fc.assert(fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => decodeOrWireError(codec, bytes)));
   });
   it("refuses a length beyond the message, an endless varint and an unsafe integer", () => {
     expect(() => codecs.KafkaAnswer.decode(Uint8Array.of(0x0a, 0xff, 0xff, 0xff, 0xff, 0x0f, 1))).toThrow(WireError);
@@ -294,8 +295,8 @@ function decodeOrWireError(codec: Codec<unknown>, bytes: Uint8Array): void {
   }
 }
 
-function sample<T>(codec: Codec<T>, messages: Arbitrary<T>): Uint8Array {
-  const [message] = fc.sample(messages, { numRuns: 1, seed: 11 });
+async function sample<T>(codec: Codec<T>, messages: fc.Arbitrary<T>): Promise<Uint8Array> {
+  const [message] = await fc.sample(messages, { numRuns: 1, seed: 11 });
   return codec.encode(message!).slice(0, 2000);
 }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ProtocolError, Reader, Writer } from "./index";
 
 function hex(write: (writer: Writer) => void): string {
@@ -43,8 +43,8 @@ describe("numbers", () => {
     expect(from("0000000000000005").clampedInt64()).toBe(5);
   });
 
-  it("round-trips", () => {
-    fc.assert(
+  it("round-trips", async () => {
+    await fc.assert(
       fc.property(
         fc.maxSafeInteger(),
         fc.integer(),
@@ -71,8 +71,8 @@ describe("numbers", () => {
 });
 
 describe("strings and ids", () => {
-  it("round-trips text of any length", () => {
-    fc.assert(
+  it("round-trips text of any length", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 300 }), (text) => {
         const writer = new Writer(16);
         writer.string(text);

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeUuid, encodeUuid } from "./recent-uuids";
 
-it("agrees with Node's codec, also for ids that share a slot or repeat", () => {
+it("agrees with Node's codec, also for ids that share a slot or repeat", async () => {
   // With so few values for each byte, most ids differ from an earlier one only in the middle.
   const ids = fc.array(fc.uint8Array({ minLength: 16, maxLength: 16, max: 1 }), { maxLength: 20 });
-  fc.assert(
+  await fc.assert(
     fc.property(ids, (all) => {
       for (const id of [...all, ...all]) {
         const text = Buffer.from(id).toString("base64url");

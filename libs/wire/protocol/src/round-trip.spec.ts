@@ -1,5 +1,5 @@
 // Every message in every version reads back equal, and is written again as the same bytes.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Field, type Message, inVersion, isNullable } from "./testing/schema";
 import { Reader } from "./reader";
 import { codecOf, messages, versionsOf } from "./testing/table";
@@ -68,11 +68,11 @@ function structArbitrary(message: Message, fields: Field[], version: number): fc
     .map(([value, tags]) => (tags === undefined ? value : { ...value, unknownTags: tags }));
 }
 
-it.each(messages.map((message) => [message.name, message] as const))("%s", (_, message) => {
+it.each(messages.map((message) => [message.name, message] as const))("%s", async (_, message) => {
   const codec = codecOf(message.name);
   for (const version of versionsOf(message)) {
     const arbitrary = structArbitrary(message, message.fields, version);
-    fc.assert(
+    await fc.assert(
       fc.property(arbitrary, (value) => {
         const writer = new Writer(16);
         codec.write(writer, value, version);

@@ -67,8 +67,8 @@ describe("CRC-32C", () => {
     expect(crc32c(new Uint8Array(1024))).toBe(crc32cPortable(new Uint8Array(1024), 0, 1024));
   });
 
-  it("is the same in both implementations, whole and in pieces", () => {
-    fc.assert(
+  it("is the same in both implementations, whole and in pieces", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), fc.nat(), (data, cut) => {
         const at = data.length === 0 ? 0 : cut % data.length;
         const whole = crc32cPortable(data, 0, data.length);
@@ -80,9 +80,9 @@ describe("CRC-32C", () => {
 });
 
 describe("integers", () => {
-  it("64-bit values round-trip within 2^53", () => {
+  it("64-bit values round-trip within 2^53", async () => {
     const at = new Uint8Array(8);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         writeInt64(at, 0, value);
         expect(readInt64(at, 0)).toBe(value);
@@ -110,8 +110,8 @@ const anyRecord: fc.Arbitrary<RecordDraft> = fc.record({
 });
 
 describe("build and read", () => {
-  it("round-trips records, uncompressed and compressed", () => {
-    fc.assert(
+  it("round-trips records, uncompressed and compressed", async () => {
+    await fc.assert(
       fc.property(fc.array(anyRecord, { minLength: 1, maxLength: 20 }), fc.boolean(), (records, compressed) => {
         const batch = buildBatch({
           records,
@@ -237,11 +237,11 @@ describe("control batches", () => {
 });
 
 describe("hostile bytes", () => {
-  it("cause a CorruptBatchError and no other error", () => {
+  it("cause a CorruptBatchError and no other error", async () => {
     const good = buildBatch({
       records: [{ key: bytes("k"), value: bytes("v"), headers: [{ key: "h", value: bytes("1") }], timestamp: 7 }, {}],
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { maxLength: 6 }),
         fc.nat(),

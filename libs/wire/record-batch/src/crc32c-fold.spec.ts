@@ -13,9 +13,9 @@ const anyLength = fc.oneof(
     .map(([bytes, more]) => restBytes + bytes + more),
 );
 
-it("keeps the CRC for any length, position and CRC before, whatever it has folded earlier", () => {
+it("keeps the CRC for any length, position and CRC before, whatever it has folded earlier", async () => {
   const fold = createFold()!;
-  fc.assert(
+  await fc.assert(
     fc.property(anyLength, fc.nat(9_999), fc.integer({ min: 0, max: 0xffffffff }), (length, start, previous) => {
       const wanted = crc32cPortable(noise, start, start + length, previous);
       const rest = fold(noise.subarray(start, start + length), previous);

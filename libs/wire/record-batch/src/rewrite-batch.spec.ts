@@ -37,8 +37,8 @@ function rewritten(bytes: Uint8Array, keep: (index: number) => boolean, deleteHo
   return rewriteBatch(cursor, stays, { compress: gzip, ...(deleteHorizonMs ? { deleteHorizonMs } : {}) });
 }
 
-it("does not change the remaining records, their offsets and timestamps, or the producer's data", () => {
-  fc.assert(
+it("does not change the remaining records, their offsets and timestamps, or the producer's data", async () => {
+  await fc.assert(
     fc.property(
       fc.array(record, { minLength: 1, maxLength: 8 }),
       fc.nat(255),

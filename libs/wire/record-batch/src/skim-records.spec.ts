@@ -30,9 +30,9 @@ it("reads varints of up to four bytes, and leaves wider ones to the cursor", () 
   expect(skimRecords(batchOf(0, 2 ** 27), 2, false)).toBeUndefined();
 });
 
-it("changes no verdict, for whole batches and for damaged ones with a right CRC", () => {
+it("changes no verdict, for whole batches and for damaged ones with a right CRC", async () => {
   const damage = fc.array(fc.tuple(fc.nat(), fc.constantFrom(0, 1, 2, 3, 4, 0x7e, 0x80, 0xff)), { maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 3 }), damage, anyRules, (records, changes, rules) => {
       const bytes = buildBatch({ records });
       for (const [at, byte] of changes) bytes[Layout.records + (at % (bytes.length - Layout.records))] = byte;

@@ -214,9 +214,9 @@ describe("uncompressed records", () => {
   });
 });
 
-it("malicious bytes get a result, never an exception", () => {
+it("malicious bytes get a result, never an exception", async () => {
   const good = buildBatch({ records: [record, record], producerId: 1, producerEpoch: 0, baseSequence: 0 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { maxLength: 5 }), (edits) => {
       const bad = Uint8Array.from(good);
       for (const [at, byte] of edits) bad[at] = byte;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   credentialOf,
   decoyCredential,
@@ -150,17 +150,12 @@ describe("SCRAM", () => {
   it("both sides agree, whatever the name and the password", async () => {
     const text = fc.string({ unit: "grapheme", minLength: 1, maxLength: 20 }).filter((name) => !name.includes("\0"));
     await fc.assert(
-      fc.asyncProperty(
-        text,
-        text,
-        fc.constantFrom("SCRAM-SHA-256", "SCRAM-SHA-512"),
-        async (user, password, mechanism) => {
-          const found = account(mechanism, user, password);
-          const server = scramServer({ mechanism, nonce: "server", find: (name) => (name === user ? found : pencil) });
-          const client = saslClient({ mechanism, username: user, password }, "client");
-          expect(await login(server, client)).toMatchObject({ state: "accepted", account: { user } });
-        },
-      ),
+      fc.property(text, text, fc.constantFrom("SCRAM-SHA-256", "SCRAM-SHA-512"), async (user, password, mechanism) => {
+        const found = account(mechanism, user, password);
+        const server = scramServer({ mechanism, nonce: "server", find: (name) => (name === user ? found : pencil) });
+        const client = saslClient({ mechanism, username: user, password }, "client");
+        expect(await login(server, client)).toMatchObject({ state: "accepted", account: { user } });
+      }),
       { seed: 1, numRuns: 30 },
     );
   });
@@ -242,7 +237,7 @@ it("any bytes are refused, or answered, but never throw", async () => {
       .map((parts) => Buffer.from(parts.join(""))),
   );
   await fc.assert(
-    fc.asyncProperty(bytes, bytes, async (first, second) => {
+    fc.property(bytes, bytes, async (first, second) => {
       for (const server of servers()) {
         const step = await server.next(first);
         if (step.state === "continues") expect((await server.next(second)).state).toBe("refused");

@@ -163,7 +163,7 @@ async function joinTwice(gateway: string): Promise<ActResult | void> {
   const socket = await open(gateway);
   let bytes = Buffer.alloc(0);
   let answers = 0;
-  socket.on("data", (data) => {
+  socket.on("data", (data: Buffer) => {
     bytes = Buffer.concat([bytes, data]);
     while (bytes.length >= 4 && bytes.length >= 4 + bytes.readInt32BE(0)) {
       bytes = bytes.subarray(4 + bytes.readInt32BE(0));

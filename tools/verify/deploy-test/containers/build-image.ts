@@ -11,7 +11,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { sh } from "../../chaos/cluster/machine";
 import { releaseTree } from "../../releases/releases";
 import { check, PREVIOUS, root } from "../check";
@@ -133,19 +133,23 @@ async function makeBases(buildah: Buildah): Promise<void> {
   const container = await buildah("from", "scratch");
   const files = await buildah("mount", container);
   const copy = (from: string, to = from) => cpSync(realpathSync(from), join(files, to), { recursive: true });
+  // The image has no ld.so.cache, so its loader searches only the standard directories.
+  const copyLibrary = (path: string) =>
+    copy(path, /^(\/usr)?\/lib/.test(path) ? path : join("usr/lib", basename(path)));
   const librariesOf = async (program: string) => (await sh("ldd", program)).match(/\/\S+/g) ?? [];
 
   const libraries = await librariesOf(process.execPath);
   // Native modules may also ask for this part of glibc.
   const realTime = join(dirname(libraries.find((path) => path.includes("/libc.so"))!), "librt.so.1");
-  for (const library of [...libraries, realTime]) copy(library);
+  for (const library of [...libraries, realTime]) copyLibrary(library);
   for (const folder of ["etc", "tmp", "var/lib"]) mkdirSync(join(files, folder), { recursive: true });
   writeFileSync(join(files, "etc/passwd"), "root:x:0:0::/:\nnonroot:x:65532:65532::/:\n");
   writeFileSync(join(files, "etc/nsswitch.conf"), "hosts: files dns\n");
   await buildah("commit", container, "localhost/base");
 
   for (const program of ["/bin/sh", "/bin/chmod", "/bin/cp", "/bin/mkdir", "/usr/bin/env"]) {
-    for (const path of [program, ...(await librariesOf(program))]) copy(path);
+    copy(program);
+    for (const library of await librariesOf(program)) copyLibrary(library);
   }
   copy(process.execPath, "usr/local/bin/node");
   copy(join(realpathSync((await sh("which", "npm")).trim()), "../.."), "usr/local/lib/npm");

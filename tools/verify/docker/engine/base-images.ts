@@ -114,6 +114,7 @@ async function fillDebian(files: string): Promise<void> {
 
 async function fillSlim(files: string, nodeMajor: string): Promise<void> {
   await sh("cp", "-a", `${await cached("debian-slim", fillDebian)}/.`, files);
+  await unpack(files, (archives) => sh("sh", "-c", 'cd "$0" && apt-get download libatomic1', archives));
   appendFileSync(join(files, "etc/passwd"), "node:x:1000:1000::/home/node:/bin/bash\n");
   appendFileSync(join(files, "etc/group"), "node:x:1000:\n");
   addHome(files, "node", 1000);

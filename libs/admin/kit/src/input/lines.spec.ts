@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { splitLines } from "./lines";
 
 async function* inChunks(input: Buffer, sizes: readonly number[]): AsyncGenerator<Uint8Array> {
@@ -31,7 +31,7 @@ function expected(input: Buffer, delimiter: string): string[] {
 
 it("splits any bytes at any delimiter, for any division into chunks", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.constantFrom(..."ab\n\r\0ÿ"), { maxLength: 60 }),
       fc.constantFrom("\n", "\r\n", "ab", "aba"),
       fc.array(fc.integer({ min: 1, max: 7 }), { maxLength: 5 }),

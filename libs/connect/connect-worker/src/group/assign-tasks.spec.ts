@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { assignTasks, type Claim, type GroupView } from "./assign-tasks";
 
 const plan = (view: Partial<GroupView>) =>
@@ -32,7 +32,7 @@ it("holds back the tasks of a lost worker until it must have stopped them", () =
   expect(plan({ ...view, missingSinceMs, nowMs: 8_000 }).assigned.get("a")).toContain("x-1");
 });
 
-it("is even after two rounds, moves no more than necessary, and never assigns a task that another worker claims", () => {
+it("is even after two rounds, moves no more than necessary, and never assigns a task that another worker claims", async () => {
   const owners = fc.array(fc.integer({ min: -1, max: 5 }), { maxLength: 30 });
   const property = fc.property(fc.integer({ min: 1, max: 6 }), owners, (workerCount, ownerOf) => {
     const tasks = ownerOf.map((_, i) => `c${i % 3}-${i}`);
@@ -57,5 +57,5 @@ it("is even after two rounds, moves no more than necessary, and never assigns a 
     });
     expect(plan({ workers: last, tasks }).nextRoundInMs).toBeUndefined();
   });
-  fc.assert(property, { seed: 415, numRuns: 200 });
+  await fc.assert(property, { seed: 415, numRuns: 200 });
 });

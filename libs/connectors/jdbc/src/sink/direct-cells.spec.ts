@@ -1,6 +1,6 @@
 import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
 import { zoneOf } from "@moldau/rows";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ColumnType, integerRange } from "../database/database";
 import { parseTimestamp } from "../database/times";
 import { cellOf } from "./cells";
@@ -37,11 +37,11 @@ const COLUMNS: ColumnType[] = [
   ...(["string", "json", "uuid", "boolean", "instant", "timestamp", "float32"] as const).map((kind) => ({ kind })),
 ];
 
-it.each(["postgresql", "mysql"] as const)("writes what the general conversion writes to %s", (dialect) => {
+it.each(["postgresql", "mysql"] as const)("writes what the general conversion writes to %s", async (dialect) => {
   const common = { dialect, scaleMax: undefined, zone: zoneOf("Europe/Prague"), accepts: () => false };
   let count = 0;
   for (const [schema, values] of FIELDS) {
-    for (const value of fc.sample(values, { numRuns: 60, seed: 1 })) {
+    for (const value of await fc.sample(values, { numRuns: 60, seed: 1 })) {
       for (const type of COLUMNS) {
         const direct = directCellOf(schema, type, dialect)(value);
         if (direct === undefined) continue;

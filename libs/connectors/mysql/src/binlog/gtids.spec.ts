@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { MysqlGtidSet, parseGtidSet } from "./gtids";
 
 const uuid = "3e11fa47-71ca-11e1-9e33-c80aa9429562";
 
-test("a MySQL set has exactly the numbers that were added, in any order, as the fewest intervals", () => {
-  fc.assert(
+test("a MySQL set has exactly the numbers that were added, in any order, as the fewest intervals", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 40 }), (numbers) => {
       const set = new MysqlGtidSet("");
       for (const number of numbers) set.add({ origin: uuid, number: BigInt(number), text: "" });

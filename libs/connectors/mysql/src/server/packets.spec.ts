@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isEnd, PacketSplitter } from "./packets";
 
 function framed(payload: Uint8Array): Buffer {
@@ -14,8 +14,8 @@ function split(data: Buffer, chunkBytes: number): Buffer[] {
   return payloads;
 }
 
-test("payloads do not depend on how the socket divides them", () => {
-  fc.assert(
+test("payloads do not depend on how the socket divides them", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array()), fc.integer({ min: 1, max: 40 }), (payloads, chunkBytes) => {
       expect(split(Buffer.concat(payloads.map(framed)), chunkBytes)).toEqual(payloads.map((each) => Buffer.from(each)));
     }),

@@ -2,7 +2,7 @@
 import { Readable } from "node:stream";
 import { gunzipSync } from "node:zlib";
 import { streams } from "avsc";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
 import { MemoryStore, recordAt, type Settings, startTask } from "../testing/memory-store";
 import { ByteBuffer } from "./byte-buffer";
@@ -19,8 +19,8 @@ async function fileOf(settings: Settings, values: Value[], valueSchema?: Schema)
   return { extension: key.replace(/^[^.]*/, ""), bytes, rejected: rejected.map(({ message }) => message) };
 }
 
-it("a byte buffer returns what was appended", () => {
-  fc.assert(
+it("a byte buffer returns what was appended", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 700, size: "max" })), (chunks) => {
       const buffer = new ByteBuffer();
       for (const chunk of chunks) buffer.append(chunk);

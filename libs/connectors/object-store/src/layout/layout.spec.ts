@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Schemas, type SinkRecord } from "@moldau/connect";
 import { isReservedOnWindows } from "@moldau/disk";
 import { configOf, recordAt, type Settings } from "../testing/memory-store";
@@ -26,13 +26,13 @@ describe("fields", () => {
     expect(folderOf(byField("day"), { value: { day: 19_000 }, valueSchema })).toBe("topics/t/day=2022-01-08");
   });
 
-  it("turns any value and any topic into one safe name that can be decoded", () => {
+  it("turns any value and any topic into one safe name that can be decoded", async () => {
     const piece = fc.oneof(
       fc.constantFrom(".", "..", "/", "\\", " ", "%", "con", "_connect_commits"),
       fc.string({ unit: "binary", maxLength: 3 }),
     );
     const text = fc.array(piece, { minLength: 1, maxLength: 3 }).map((pieces) => pieces.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(text.filter(Boolean), text, (topic, f) => {
         const names = folderOf(byField("f"), { topic, value: { f } }).split("/");
         expect(names.map(decodeURIComponent)).toEqual(["topics", topic, `f=${f}`]);

@@ -1,6 +1,6 @@
 import { Decimal, type Properties, type Value } from "@moldau/connect";
 import { Placeholder } from "@moldau/connectors-kit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { testConfig, testTypes } from "../testing/test-scope";
 import { columnType } from "./column-type";
 import { defaultValue } from "./substitutes";
@@ -76,13 +76,13 @@ describe("columnType", () => {
     );
   });
 
-  it("reads any array of strings", () => {
+  it("reads any array of strings", async () => {
     const { convert } = typeOf("text[]");
     const element = fc.option(fc.string({ unit: fc.constantFrom(...'a,"\\{} \n') }));
     const print = (text: string | null) =>
       text === null ? "NULL" : /^a+$/.test(text) ? text : `"${text.replace(/["\\]/g, "\\$&")}"`;
     const readsBack = (items: (string | null)[]) => expect(convert(`{${items.map(print).join()}}`)).toEqual(items);
-    fc.assert(fc.property(fc.array(element), readsBack), { seed: 1 });
+    await fc.assert(fc.property(fc.array(element), readsBack), { seed: 1 });
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { KafkaError } from "@moldau/base";
 import { type AclEntry, record, SECURITY_FEATURE } from "@moldau/metadata";
 import { type AclBinding, type AclFilter, matchesFilter } from "@moldau/security";
@@ -103,7 +103,7 @@ it("writes nothing that nodes of older releases cannot read", () => {
   expect(remove([all], old)).toEqual([{ acls: [], errorCode: 0, errorMessage: null }]);
 });
 
-it("has the ACLs that a plain list would have", () => {
+it("has the ACLs that a plain list would have", async () => {
   const binding = fc.record({
     resourceType: fc.constantFrom(2, 3),
     resourceName: fc.constantFrom("a", "ab", "*"),
@@ -126,7 +126,7 @@ it("has the ACLs that a plain list would have", () => {
     fc.record({ create: fc.array(binding, { maxLength: 4 }) }),
     fc.record({ delete: fc.array(filter, { maxLength: 2 }) }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(request, { maxLength: 12 }), (requests) => {
       const tested = secured();
       let expected = new Map<string, AclBinding>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type ProbeResult, NodeSessions } from "./sessions";
 import { World } from "../testing/world";
 
@@ -97,7 +97,7 @@ it("lists nodes that have not been heard since the reset", () => {
   expect(sessions.notHeardYet(world.image)).toEqual([1]);
 });
 
-it("ends a session early only because of a probe for the current suspicion", () => {
+it("ends a session early only because of a probe for the current suspicion", async () => {
   const event = fc.oneof(
     fc.record({ type: fc.constant("touch" as const) }),
     fc.record({ type: fc.constant("suspect" as const) }),
@@ -108,7 +108,7 @@ it("ends a session early only because of a probe for the current suspicion", () 
       stale: fc.boolean(),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 30 }), (events) => {
       const one = new NodeSessions(timeoutMs);
       one.reset(world.image, 0);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   applyRecords,
   GROUP_METADATA_TOPIC,
@@ -24,9 +24,9 @@ function balance(world: World) {
   return records;
 }
 
-it("gives every shard an active owner, evenly, and moves no more shards than necessary", () => {
+it("gives every shard an active owner, evenly, and moves no more shards than necessary", async () => {
   const change = fc.tuple(fc.constantFrom("fence" as const, "unfence" as const), fc.constantFrom(...COORDINATORS));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { maxLength: 20 }), fc.integer({ min: 1, max: 13 }), (changes, size) => {
       const world = new World();
       world.node(1);
@@ -94,8 +94,8 @@ it("gives no shard to a node that is not a coordinator, or is fenced", () => {
 
 it.each([["coordinator"], ["broker", "coordinator"]])(
   "foresees who gets the shards of a %s that leaves",
-  (...roles) => {
-    fc.assert(
+  async (...roles) => {
+    await fc.assert(
       fc.property(fc.constantFrom(...COORDINATORS), fc.integer({ min: 1, max: 30 }), (leavingId, numPartitions) => {
         const world = new World();
         for (const nodeId of [1, 2, 3]) if (!roles.includes("broker")) world.node(nodeId);

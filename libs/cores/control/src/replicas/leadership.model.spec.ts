@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ReplicaModel } from "../testing/replica-model";
 
 const NODES = [1, 2, 3] as const;
@@ -16,8 +16,8 @@ const step = fc.oneof(
   fc.tuple(fc.constant("prefer" as const), node),
 );
 
-it("elects only replicas with every acknowledged record in clean elections, whatever fails in whatever order", () => {
-  fc.assert(
+it("elects only replicas with every acknowledged record in clean elections, whatever fails in whatever order", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const model = new ReplicaModel(NODES);
       for (const [what, nodeId] of steps) {
@@ -37,8 +37,8 @@ it("elects only replicas with every acknowledged record in clean elections, what
   );
 });
 
-it("has a leader again when every broker is back, in whatever order they stopped", () => {
-  fc.assert(
+it("has a leader again when every broker is back, in whatever order they stopped", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 30 }), fc.boolean(), (steps, clean) => {
       const model = new ReplicaModel(NODES);
       for (const [what, nodeId] of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type AppendEnd, ConsumerWorld, type WorldMember } from "../testing/consumer-world";
 
 type Action =
@@ -140,8 +140,8 @@ const COMPARE_EVERY = 7;
 const RUNS = Number(process.env["RUNS"] ?? 100);
 
 describe("a group of the consumer protocol with lost messages, failed appends and failing coordinators", () => {
-  it("never has two owners of a partition, and its log always gives the coordinator's state", () => {
-    fc.assert(
+  it("never has two owners of a partition, and its log always gives the coordinator's state", async () => {
+    await fc.assert(
       fc.property(fc.array(action, { minLength: 20, maxLength: 120 }), (actions) => {
         const world = new ConsumerWorld({ orders: 4, payments: 3 });
         for (const [i, step] of actions.entries()) {
@@ -156,8 +156,8 @@ describe("a group of the consumer protocol with lost messages, failed appends an
     );
   });
 
-  it("is stable after the failures end: every partition has exactly one owner", () => {
-    fc.assert(
+  it("is stable after the failures end: every partition has exactly one owner", async () => {
+    await fc.assert(
       fc.property(fc.array(action, { minLength: 20, maxLength: 80 }), (actions) => {
         const world = new ConsumerWorld({ orders: 4, payments: 3 });
         for (const step of actions) act(world, step);

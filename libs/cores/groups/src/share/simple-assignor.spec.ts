@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Assignment, countPartitions, isSubset, NO_PARTITIONS } from "../consumer/assignment";
 import { assignSimply } from "./simple-assignor";
 
@@ -18,8 +18,8 @@ const counts = fc.array(fc.integer({ min: 1, max: 7 }), { minLength: 1, maxLengt
 const subscriptions = fc.array(fc.subarray(["t0", "t1", "t2"], { minLength: 1 }), { minLength: 1, maxLength: 20 });
 const options = { seed: 932, numRuns: 150 };
 
-it("every subscribed partition has a subscriber, every subscriber a partition, and the result is stable", () => {
-  fc.assert(
+it("every subscribed partition has a subscriber, every subscriber a partition, and the result is stable", async () => {
+  await fc.assert(
     fc.property(counts, subscriptions, subscriptions, (sizes, before, after) => {
       const topics = topicsOf(sizes);
       const target = assign(after, topics, assign(before, topics));
@@ -38,9 +38,9 @@ it("every subscribed partition has a subscriber, every subscriber a partition, a
   );
 });
 
-it("members with the same topics differ by at most one partition", () => {
+it("members with the same topics differ by at most one partition", async () => {
   const size = fc.integer({ min: 1, max: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(counts, size, size, (sizes, before, after) => {
       const topics = topicsOf(sizes);
       const members = (count: number) => Array<string[]>(count).fill([...topics.keys()]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type AssignorInput, type AssignorMember, assignSticky } from "./sticky-assignor";
 import { NO_TASKS, type Tasks } from "./tasks";
 
@@ -57,7 +57,7 @@ function expectValid({ members, subtopologies, numStandbyReplicas }: AssignorInp
   expect(Math.max(...counts) - Math.min(...counts)).toBeLessThanOrEqual(1);
 }
 
-it("balances active tasks, separates replicas, and moves no more tasks than a new member takes", () => {
+it("balances active tasks, separates replicas, and moves no more tasks than a new member takes", async () => {
   const property = fc.property(inputs, (input) => {
     const first = assignSticky(input);
     expectValid(input, first);
@@ -68,7 +68,7 @@ it("balances active tasks, separates replicas, and moves no more tasks than a ne
       expect([...second.get(memberId)!.active].filter((task) => !active.has(task))).toEqual([]);
     }
   });
-  fc.assert(property, { seed: 1071, numRuns: 200 });
+  await fc.assert(property, { seed: 1071, numRuns: 200 });
 });
 
 it("moves the tasks of a lost member to their standbys", () => {

@@ -1,7 +1,7 @@
 // Members join, leave, crash and lose responses at random, and the shard is reloaded from its compacted log.
 import { KafkaError } from "@moldau/base";
 import { Timeline } from "@moldau/timeline";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeGroupRecord, encodeGroupRecord, GroupMachine, type GroupRecord } from "../index";
 import { FakeTopics } from "../testing/fake-topics";
 import { testGroupConfig } from "../testing/group-config";
@@ -83,7 +83,7 @@ class World {
   }
 }
 
-it("never runs a task twice, and ends with all tasks assigned", () => {
+it("never runs a task twice, and ends with all tasks assigned", async () => {
   const actions = ["beat", "beat", "beat", "beat", "lose", "crash", "reload"] as const;
   const steps = fc.array(fc.tuple(fc.constantFrom(...actions), fc.nat(MEMBERS - 1)), { minLength: 40, maxLength: 80 });
   const property = fc.property(steps, (list) => {
@@ -104,5 +104,5 @@ it("never runs a task twice, and ends with all tasks assigned", () => {
       TASKS / 2,
     ]);
   });
-  fc.assert(property, { seed: 1071, numRuns: 25 });
+  await fc.assert(property, { seed: 1071, numRuns: 25 });
 });

@@ -67,7 +67,7 @@ class BatchWorker {
       else job.reject(new CompressionError(reply.error.message, reply.error.code as KafkaErrorCode));
       this.#next();
     });
-    worker.on("error", (error) => (failure = error));
+    worker.on("error", (error: Error) => (failure = error));
     worker.on("exit", () => {
       if (this.#worker !== worker) return;
       this.#worker = undefined;

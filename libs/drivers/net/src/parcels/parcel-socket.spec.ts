@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { BufferPool, FileRange, type Piece } from "@moldau/base";
 import { simulateDelay, until } from "@moldau/e2e-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { workAtEndOfTurn } from "../end-of-turn";
 import { SendQueue } from "../send-queue";
 import { systemCalls } from "../system-calls";
@@ -73,11 +73,11 @@ async function passedOn(parcels: readonly ReceivedParcel[]): Promise<string[]> {
   return client!.came.map(({ pieces }) => hash(pieces[0]));
 }
 
-it("finds the parcels wherever the stream is cut", () => {
+it("finds the parcels wherever the stream is cut", async () => {
   // Around 4096 the buffer has room for none, a part or all of the next header.
   const length = fc.oneof(fc.nat(9), fc.integer({ min: 4090, max: 4098 }));
   const cuts = fc.array(fc.oneof(fc.integer({ min: 1, max: 5 }), fc.integer({ min: 4000, max: 9000 })));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(length), cuts, (lengths, sizes) => {
       const went = lengths.map((each, i) => content.subarray(i, i + each));
       let stream = Buffer.concat(went.flatMap((bytes) => [writeHeader(parcelOf(bytes)), bytes]));

@@ -11,7 +11,7 @@ const signingKeys = new WeakMap<Credentials, Map<string, ArrayBuffer>>();
 
 /** Runs in the thread pool, so a large body does not block the event loop. */
 export async function sha256Of(body: Uint8Array = new Uint8Array()): Promise<string> {
-  return Buffer.from(await subtle.digest("SHA-256", body)).toString("hex");
+  return Buffer.from(await subtle.digest("SHA-256", body as Uint8Array<ArrayBuffer>)).toString("hex");
 }
 
 /** Adds a Signature Version 4. The header `x-amz-content-sha256` must hold the hash of the body. */

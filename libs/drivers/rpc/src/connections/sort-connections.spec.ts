@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { connect as tlsConnect } from "node:tls";
 import { until, useStallFreeTime } from "@moldau/e2e-support";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { protocolsOffered } from "./client-hello";
 import { sortConnection } from "./sort-connections";
 
@@ -83,7 +83,7 @@ it("reads the protocols of a message that arrives byte by byte, and of nonsense"
   server.close();
   for (let end = 1; end < hello.length; end++) expect(protocolsOffered(hello.subarray(0, end))).toBe("more");
   expect(protocolsOffered(hello)).toEqual(["a", "moldau"]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(hello.length - 1), fc.nat(255), (at, value) => {
       const changed = Buffer.from(hello);
       changed[at] = value;

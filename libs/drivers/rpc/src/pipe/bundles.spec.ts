@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { codecs, FrameKind } from "@moldau/contracts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesOf } from "../testing/pipe-pair";
 import { Bundler } from "./bundles";
 import { HEAD_BYTES, LARGE_BYTES } from "./message-assembler";
@@ -27,9 +27,9 @@ it("joins small frames only for a peer that understands it", () => {
   expect(sent([1, 2, 3]).messages).toHaveLength(3);
 });
 
-it("keeps the order, the peer's limit, and bundles out of pooled memory", () => {
+it("keeps the order, the peer's limit, and bundles out of pooled memory", async () => {
   const lengths = fc.array(fc.nat(13_000), { maxLength: 60, size: "max" });
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, fc.integer({ min: 13_100, max: 100_000 }), (all, limit) => {
       const { messages, copied } = sent(all, limit);
       const frames = messages.map(codecs.Frame.decode).flatMap((frame) => {

@@ -1,6 +1,6 @@
 import { StreamDecoder } from "@grpc/grpc-js/build/src/stream-decoder";
 import { BufferPool } from "@moldau/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { randomFillSync } from "node:crypto";
 import { HEAD_BYTES, LARGE_BYTES, MessageAssembler } from "./message-assembler";
 
@@ -34,7 +34,7 @@ it("allocates memory for a long message as its bytes arrive, not for its announc
   expect(whole.map((each) => each.equals(message))).toEqual([true]);
 });
 
-it("assembles the same messages as grpc-js's own decoder, however the stream is cut", () => {
+it("assembles the same messages as grpc-js's own decoder, however the stream is cut", async () => {
   const bodies = fc.array(
     fc.oneof(
       fc.uint8Array({ maxLength: 40 }),
@@ -42,7 +42,7 @@ it("assembles the same messages as grpc-js's own decoder, however the stream is 
     ),
     { maxLength: 8 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(bodies, fc.array(fc.nat(), { maxLength: 12 }), fc.boolean(), (messages, cuts, pooled) => {
       const own = new MessageAssembler(-1, pooled ? new BufferPool(1 << 20) : undefined);
       const theirs = new StreamDecoder(-1);

@@ -7,7 +7,7 @@ import {
   type Frame,
   type KafkaAnswer,
 } from "@moldau/contracts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { quietPeriod, until } from "@moldau/e2e-support";
 import { methodsOf, type Implementation, type Method } from "../method";
 import { controlFrame, headOf } from "./pipe";
@@ -226,7 +226,7 @@ describe("replies", () => {
 
   it("return credit for any mix of sizes, so that the pipe never stalls", async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(fc.boolean(), fc.nat(5000), fc.nat(20_000)), { minLength: 1, maxLength: 40 }),
         fc.integer({ min: 300, max: 8000 }),
         fc.integer({ min: 300, max: 8000 }),

@@ -3,9 +3,9 @@ import * as fc from "fast-check";
 import { keyCapacity, KeyOffsets } from "./key-offsets";
 import { md5Into } from "@moldau/base";
 
-it("computes MD5 digests of keys of any length and position", () => {
+it("computes MD5 digests of keys of any length and position", async () => {
   const digest = new Int32Array(4);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(7), (key, start) => {
       const bytes = Buffer.concat([Buffer.alloc(start, 1), key, Buffer.alloc(3, 2)]);
       md5Into(digest, bytes, start, key.length);
@@ -15,8 +15,8 @@ it("computes MD5 digests of keys of any length and position", () => {
   );
 });
 
-it("returns the same offsets as a Map", () => {
-  fc.assert(
+it("returns the same offsets as a Map", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.string({ maxLength: 3 }), fc.nat())),
       fc.array(fc.string({ maxLength: 3 })),

@@ -137,7 +137,7 @@ async function check(log: PartitionLog, model: Model): Promise<void> {
 it("has the same records as the model, through compaction, transactions, truncation, restarts and crashes", async () => {
   let rounds = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), systems, async (steps, system) => {
+    fc.property(fc.array(step, { minLength: 1, maxLength: 60, size: "max" }), systems, async (steps, system) => {
       const quick = (disk: MemoryDisk): MemoryDisk => {
         disk.latency = () => Promise.resolve();
         return disk;

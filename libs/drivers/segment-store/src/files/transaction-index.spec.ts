@@ -33,8 +33,8 @@ it("has Kafka's format: version 0, producer id, first, last and last stable offs
   expect(new TransactionIndex(index.bytes()).entry(0)).toEqual(index.entry(0));
 });
 
-it("returns exactly the transactions that overlap a range, and tells when later segments are not needed", () => {
-  fc.assert(
+it("returns exactly the transactions that overlap a range, and tells when later segments are not needed", async () => {
+  await fc.assert(
     fc.property(aborted, fc.nat(180), fc.nat(60), (entries, from, length) => {
       const to = from + length;
       const found: AbortedTransaction[] = [];
@@ -45,8 +45,8 @@ it("returns exactly the transactions that overlap a range, and tells when later 
   );
 });
 
-it("keeps the transactions that ended below an offset when truncated, and accepts new ones", () => {
-  fc.assert(
+it("keeps the transactions that ended below an offset when truncated, and accepts new ones", async () => {
+  await fc.assert(
     fc.property(aborted, fc.nat(200), (entries, offset) => {
       const index = indexOf(entries);
       index.truncateTo(offset);

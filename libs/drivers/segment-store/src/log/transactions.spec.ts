@@ -121,7 +121,7 @@ const step = fc.oneof(
 
 it("returns the aborted transactions of every range, across segments, truncation, restarts and crashes", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { minLength: 1, maxLength: 30 }),
       fc.array(fc.tuple(part, part), { minLength: 3, maxLength: 3 }),
       fc.constantFrom(...OPERATING_SYSTEMS),

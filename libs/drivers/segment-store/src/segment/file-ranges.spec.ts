@@ -1,6 +1,6 @@
 import type { MemoryDisk } from "@moldau/memory-disk";
 import { batchesOf } from "@moldau/record-batch";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { defaultLogConfig } from "../log/log-config";
 import type { ReadResult } from "./read-result";
 import type { ReadRequest } from "../log/log-reads";
@@ -65,7 +65,7 @@ async function readThrough(
 
 it("returns whole batches as ranges of files to a sequential reader, with the same bytes as reads into memory", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.integer({ min: 1, max: 90_000 }), { minLength: 1, maxLength: 60 }),
       fc.integer({ min: 200, max: 3_000 }),
       fc.integer({ min: 1, max: 2_000 }),

@@ -82,7 +82,7 @@ async function check(log: PartitionLog, model: Model): Promise<void> {
 
 it("has the same batches as a simple model, through truncation, restarts and crashes", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { minLength: 1, maxLength: 40 }),
       fc.boolean(),
       systems,

@@ -1,5 +1,5 @@
 import Ajv from "ajv";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { incompatibilities, parseSchema } from "../index";
 
 const read = (schema: unknown) => parseSchema(JSON.stringify(schema), { isNew: true });
@@ -77,7 +77,7 @@ it("a pair that passed only because its surroundings were presumed compatible is
   );
 });
 
-it("a compatible reader accepts every document that the writer accepts", () => {
+it("a compatible reader accepts every document that the writer accepts", async () => {
   const some = <T extends object>(type: string, keywords: { [K in keyof T]: fc.Arbitrary<T[K]> }) =>
     fc.record(keywords, { requiredKeys: [] }).map((chosen) => ({ type, ...chosen }));
   const small = fc.integer({ min: 1, max: 3 });
@@ -102,7 +102,7 @@ it("a compatible reader accepts every document that the writer accepts", () => {
   const values = [null, 0, 1, 1.5, 2, 3, 4, 6, "", "a", "ab", "abc", "abcd"];
   const documents = values.flatMap((each) => [each, [each], [each, each], { a: each }, { b: each }, { c: each }]);
   const ajv = new Ajv({ strict: false });
-  const samples = fc.sample(schema, { seed: 1, numRuns: 120 }).map((json) => {
+  const samples = (await fc.sample(schema, { seed: 1, numRuns: 120 })).map((json) => {
     const validate = ajv.compile(json);
     return { json, parsed: read(json), accepts: documents.map((each) => validate(each)) };
   });

@@ -20,7 +20,7 @@ import {
   FileDescriptorSetSchema,
 } from "@bufbuild/protobuf/wkt";
 import { SchemaError } from "@moldau/schema-language";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { builtInTexts } from "../built-in/texts";
 import { fileDescriptorsOf, incompatibilities, normalized, parseSchema, printFile, serialized } from "../index";
 import { camelCase } from "../proto-file";
@@ -102,7 +102,7 @@ it("the entries of maps do not shift the positions of nested messages", () => {
   expect(order.nestedType.map(({ name }) => name)).toEqual(["Item", "ItemsBySkuEntry"]);
 });
 
-it("a damaged text or descriptor is refused with a reason, or can be printed and read again", () => {
+it("a damaged text or descriptor is refused with a reason, or can be printed and read again", async () => {
   const damage = fc.record({ name: fc.constantFrom(...names), isText: fc.boolean(), at: fc.nat(), byte: fc.nat(127) });
   const property = fc.property(fc.noBias(damage), ({ name, isText, at, byte }) => {
     const bytes = isText ? Buffer.from(textOf(name)) : Buffer.from(base64(theirs(name)), "base64");
@@ -118,5 +118,5 @@ it("a damaged text or descriptor is refused with a reason, or can be printed and
     }
     expect(printFile(read(text).file)).toBe(text);
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });

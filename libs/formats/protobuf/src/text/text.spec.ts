@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { normalized, parseSchema, printFile } from "../index";
 import { bytesOf, escapedBytes, quoted, textOf, unescaped } from "./literals";
 
@@ -61,7 +61,7 @@ it("normalising sorts, joins options and writes names in full", () => {
 `);
 });
 
-it("neither the order of statements nor the layout changes the normalised text", () => {
+it("neither the order of statements nor the layout changes the normalised text", async () => {
   const statements = [
     "int32 a = 1 ;",
     "M b = 2 ;",
@@ -76,19 +76,19 @@ it("neither the order of statements nor the layout changes the normalised text",
     printFile(normalized(read(proto3(`message M { ${body.join(" ")} }`).replaceAll(" ", space))));
   const shuffled = fc.shuffledSubarray(statements, { minLength: statements.length });
   const spaces = fc.constantFrom("\r\n", "\t", "/* } */", '// "\n');
-  fc.assert(
+  await fc.assert(
     fc.property(shuffled, spaces, (body, space) => text(body, space) === text(statements, " ")),
     { seed: 1 },
   );
 });
 
-it("any bytes survive as a string", () => {
+it("any bytes survive as a string", async () => {
   const property = fc.property(fc.uint8Array(), (bytes) => {
     for (const literal of [quoted(textOf(bytes)).slice(1, -1), escapedBytes(textOf(bytes))]) {
       expect([...bytesOf(unescaped(literal))]).toEqual([...bytes]);
     }
   });
-  fc.assert(property, { seed: 1, examples: [[Uint8Array.of(0xef, 0xbb, 0xbf, 0x41)]] });
+  await fc.assert(property, { seed: 1, examples: [[Uint8Array.of(0xef, 0xbb, 0xbf, 0x41)]] });
 });
 
 it.each([

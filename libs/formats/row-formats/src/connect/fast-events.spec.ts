@@ -2,7 +2,7 @@
 import { parseSchema } from "@moldau/avro";
 import { avroLogicalType, parseExactTimestamp, Types } from "@moldau/rows";
 import { compileSchema } from "@moldau/schema-codecs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { avroBinding } from "../avro/avro-binding";
 import { directReader } from "../avro/direct-reader";
 import { commonMicrosOf } from "./common-times";
@@ -63,11 +63,11 @@ describe("an event in Avro", () => {
 
   it.each([["id", "label", "tags", "weight", "size", "data"], ["label"], ["data"]])(
     "yields %s and the rest",
-    (...names) => {
+    async (...names) => {
       const target = Types.struct([{ name: "after", type: Types.struct(columnsOf(names)) }]);
       const general = avroBinding(schema, target);
       const read = directReader(schema, general.type, target)!;
-      fc.assert(
+      await fc.assert(
         fc.property(events, fc.nat(), (payload, end) => {
           expect(read(payload)).toEqual(general.read(codec.decode(payload, "avro-json")));
           expect(() => read(payload.subarray(0, end % payload.length))).toThrow();
@@ -90,12 +90,12 @@ describe("an event in Avro", () => {
 });
 
 describe("an event in JSON", () => {
-  it("has the members that a parser finds", () => {
+  it("has the members that a parser finds", async () => {
     const values = fc.oneof(
       fc.jsonValue({ maxDepth: 2 }),
       fc.constantFrom('"op":', "\\", "},", { op: "d", after: [] }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ before: values, after: values, source: values, op: values }), (event) => {
         const text = JSON.stringify(event);
         const { op, after } = JSON.parse(text) as typeof event;
@@ -119,11 +119,11 @@ describe("an event in JSON", () => {
   ])("is left to the parser if it is %s", (text) => expect(eventMembersOf(Buffer.from(text))).toBeUndefined());
 });
 
-it("reads the common form of a timestamp as the exact parser does", () => {
+it("reads the common form of a timestamp as the exact parser does", async () => {
   const read = commonMicrosOf(avroLogicalType("timestamp-micros")!)!;
   const times = fc.date({ min: new Date("1600-01-01"), max: new Date("2300-01-01"), noInvalidDate: true });
   const ends = fc.constantFrom("Z", ".Z", ".5Z", ".000001Z", ".1234567Z", "+01:00", "");
-  fc.assert(
+  await fc.assert(
     fc.property(times, ends, fc.nat(40), fc.constantFrom(..."0369-:T x"), (time, end, at, character) => {
       const valid = time.toISOString().slice(0, 19) + end;
       const text = at < 20 ? valid.slice(0, at) + character + valid.slice(at + 1) : valid;

@@ -1,5 +1,5 @@
 import { type Schema, Type } from "avsc";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { CodecError, compileSchema, parseJson, printJson } from "..";
 
 const codecOf = (schema: unknown) => compileSchema({ schema: JSON.stringify(schema) }).codec();
@@ -31,7 +31,7 @@ const values = fc.record({
   lists: fc.dictionary(fc.constantFrom("a", "b", "ü"), fc.array(fc.oneof(fc.integer(), fc.string()))),
 });
 
-it("writes the bytes and the JSON that avsc writes, and reads them in each form", () => {
+it("writes the bytes and the JSON that avsc writes, and reads them in each form", async () => {
   const [ours, theirs] = [codecOf(everything), Type.forSchema(everything as Schema)];
   const property = fc.property(values, (value) => {
     const bytes = theirs.toBuffer(value);
@@ -43,10 +43,10 @@ it("writes the bytes and the JSON that avsc writes, and reads them in each form"
       expect(hex(ours.encode(parseJson(printJson(ours.decode(bytes, form))), form))).toBe(hex(bytes));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-it("a damaged record passes the check exactly if it can be read", () => {
+it("a damaged record passes the check exactly if it can be read", async () => {
   const codec = codecOf(everything);
   const outcome = (work: () => unknown) => {
     try {
@@ -60,7 +60,7 @@ it("a damaged record passes the check exactly if it can be read", () => {
     bytes[at % bytes.length] = byte;
     expect(outcome(() => codec.check(bytes))).toBe(outcome(() => codec.decode(bytes)));
   });
-  fc.assert(property, { seed: 2, numRuns: 300 });
+  await fc.assert(property, { seed: 2, numRuns: 300 });
 });
 
 it("longs keep all 64 bits, also as JSON text", () => {

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Budget } from "../limits";
 import { backtrackingPattern } from "./backtracking";
 
 const matches = (pattern: string, text: string) => backtrackingPattern(pattern)(text, new Budget(text.length, 64));
 
-it("agrees with JavaScript's engine on seeded patterns", () => {
+it("agrees with JavaScript's engine on seeded patterns", async () => {
   const { choice } = fc.letrec<{ choice: string; term: string }>((tie) => {
     const group = (...opens: string[]) =>
       fc.tuple(fc.constantFrom(...opens), tie("choice")).map(([open, body]) => `${open}${body})`);
@@ -27,7 +27,7 @@ it("agrees with JavaScript's engine on seeded patterns", () => {
     const pattern = `^(${first})(?:${rest})$`;
     expect(matches(pattern, each)).toBe(new RegExp(pattern, "u").test(each));
   });
-  fc.assert(property, { seed: 1, numRuns: 1000 });
+  await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
 
 it.each([

@@ -20,7 +20,7 @@ import { ConfigResourceType } from "@moldau/metadata";
 import { controllerApi } from "./controller-api";
 import { RequestPolicies } from "./topic-policies";
 
-const refuse = (errorCode: AlteredResource["errorCode"], errorMessage: string) => ({
+const refuse = (errorCode: AlteredResource["errorCode"], errorMessage: AlteredResource["errorMessage"]) => ({
   responses: [{ resourceType: 0, resourceName: "", errorCode, errorMessage }],
 });
 

@@ -1,5 +1,5 @@
 import { OffsetHistory } from "@moldau/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { LagTracker } from "./lag-tracker";
 
 describe("OffsetHistory", () => {
@@ -35,8 +35,8 @@ describe("OffsetHistory", () => {
     expect(history.writtenAtMs(25)).toBe(1_000);
   });
 
-  it("is limited in size, and its error is at most the gap between its samples", () => {
-    fc.assert(
+  it("is limited in size, and its error is at most the gap between its samples", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(50), { minLength: 1, maxLength: 2_000 }), (steps) => {
         const history = new OffsetHistory();
         const writtenAt: number[] = [];

@@ -1,4 +1,4 @@
-import { constants, type NodeGCPerformanceDetail, PerformanceObserver } from "node:perf_hooks";
+import { constants, PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 
 const MIB = 1024 * 1024;
@@ -24,7 +24,7 @@ export function processHeap(): Heap {
       ),
     afterFullCollection(listener) {
       const observer = new PerformanceObserver((list) => {
-        const details = list.getEntries().map((entry) => (entry as { detail?: NodeGCPerformanceDetail }).detail);
+        const details = list.getEntries().map((entry) => (entry as { detail?: { kind: number } }).detail);
         if (details.some((detail) => detail?.kind === constants.NODE_PERFORMANCE_GC_MAJOR)) listener();
       });
       observer.observe({ entryTypes: ["gc"] });

@@ -16,7 +16,7 @@ import {
 import type { RoleContext } from "@moldau/host";
 import { createTestTelemetry } from "@moldau/telemetry";
 import { createAuthority, issueCertificate } from "@moldau/tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Logins, type LoginsOptions } from "../logins/logins";
 import { clientListeners } from "./client-listeners";
 import { checkListenerChange } from "./listener-changes";
@@ -158,10 +158,7 @@ it("so is each combination of them", async () => {
   const anyOf = (definitions: ConfigDefinition[]) => fc.constantFrom(...definitions.flatMap(settingsOf));
   const changes = fc.array(fc.oneof(anyOf(effective), anyOf(ofListeners)), { minLength: 2, maxLength: 3 });
   using node = await start();
-  const property = fc.asyncProperty(
-    changes,
-    async (change) => void (await isApplied(node, Object.fromEntries(change))),
-  );
+  const property = fc.property(changes, async (change) => void (await isApplied(node, Object.fromEntries(change))));
   await fc.assert(property, { seed: 226, numRuns: 100 });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { KafkaError } from "@moldau/base";
 import { apis, ApiKey, Reader, readResponseHeader, UNLIMITED, Writer, writeRequestHeader } from "@moldau/protocol";
 import { type Account, oauthServer, plainServer, refused, type SaslServer } from "@moldau/sasl";
@@ -260,7 +260,7 @@ it("no bytes but those of a login let anybody in", async () => {
   );
   const frames = fc.array(fc.tuple(start, fc.uint8Array({ maxLength: 60 })), { minLength: 1, maxLength: 4 });
   await fc.assert(
-    fc.asyncProperty(frames, async (sent) => {
+    fc.property(frames, async (sent) => {
       const { login, metadata } = connect();
       for (const [begin, rest] of sent) {
         const reply: Reply | undefined = await login.receive(Buffer.from([...begin, ...rest])).catch((error: Error) => {

@@ -1,4 +1,4 @@
-import { generateKeyPairSync, type KeyPairKeyObjectResult, sign } from "node:crypto";
+import { generateKeyPairSync, type KeyObject, sign } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -22,12 +22,12 @@ let keys: TokenKeys;
 const warnings: object[] = [];
 const clock = { ms: 0 };
 
-function publish(pairs: Record<string, KeyPairKeyObjectResult>): void {
+function publish(pairs: Record<string, { publicKey: KeyObject }>): void {
   const found = Object.entries(pairs).map(([kid, { publicKey }]) => ({ ...publicKey.export({ format: "jwk" }), kid }));
   answer = { status: 200, text: JSON.stringify({ keys: found }) };
 }
 
-function tokenOf(kid: string, { privateKey }: KeyPairKeyObjectResult): SignedToken {
+function tokenOf(kid: string, { privateKey }: { privateKey: KeyObject }): SignedToken {
   const signed = `${encode({ alg: "ES256", kid })}.${encode({})}`;
   const signature = sign("sha256", Buffer.from(signed), { key: privateKey, dsaEncoding: "ieee-p1363" });
   return readToken(`${signed}.${signature.toString("base64url")}`) as SignedToken;

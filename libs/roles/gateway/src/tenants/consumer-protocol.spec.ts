@@ -5,7 +5,7 @@ import {
   writeConsumerProtocolSubscription,
   Writer,
 } from "@moldau/protocol";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { mapAssignment, mapSubscription, toFullName, toLocalName } from "./consumer-protocol";
 import { TenantNames } from "./tenant-names";
 
@@ -41,13 +41,13 @@ it("omits the topics of others", () => {
   });
 });
 
-it("returns any bytes unchanged to the members, including cut and damaged ones", () => {
+it("returns any bytes unchanged to the members, including cut and damaged ones", async () => {
   const damaged = fc
     .tuple(fc.constantFrom(subscription(["a", ""]), assignment(["a", "b"])), fc.nat(80), fc.nat(255), fc.nat(90))
     .map(([valid, at, byte, length]) =>
       Buffer.from(valid.map((each, i) => (i === at ? byte : each)).subarray(0, length)),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, fc.constantFrom(mapSubscription, mapAssignment), (bytes, map) =>
       bytes.equals(map(map(bytes, add), remove)),
     ),

@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { KafkaError } from "@moldau/base";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { ConsumerMember, type MemberPartition, type MemberStep } from "./consumer-member";
 
 const file = join(__dirname, "testdata/consumer-member.txt");
@@ -118,7 +118,7 @@ it("behaves as in its transcripts", () => {
   else expect(played).toBe(text);
 });
 
-it("after its steps, owns no partition outside the last assignment, and reports what it owns", () => {
+it("after its steps, owns no partition outside the last assignment, and reports what it owns", async () => {
   const partition = fc.record({ topicId: fc.constantFrom("a", "b"), partition: fc.nat(3) });
   const event = fc.oneof(
     fc.record({ gets: fc.array(partition) }),
@@ -127,7 +127,7 @@ it("after its steps, owns no partition outside the last assignment, and reports 
     }),
     fc.constant({ silence: true }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(event), (events) => {
       const member = new ConsumerMember({ groupId: "g", memberId: "m", rebalanceTimeoutMs: 60_000 });
       member.subscribe({ topics: ["t"] });

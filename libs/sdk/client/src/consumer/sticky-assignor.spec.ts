@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { partitionName } from "../topic-partition";
 import { partitionsOf } from "./consumer-protocol";
 import { assignCooperatively, type StickyMember } from "./sticky-assignor";
@@ -29,8 +29,8 @@ function settle(members: readonly StickyMember[], counts: ReadonlyMap<string, nu
   throw new Error("the assignment does not settle");
 }
 
-it("gives no partition to two members, none that another still has, and in the end every one to somebody, evenly", () => {
-  fc.assert(
+it("gives no partition to two members, none that another still has, and in the end every one to somebody, evenly", async () => {
+  await fc.assert(
     fc.property(group, ({ members: given, counts: sizes }) => {
       const counts = new Map(topics.map((topic, i) => [topic, sizes[i]!]));
       const members = given.map((each, i) => ({ ...each, memberId: `m${i}` }));
@@ -56,8 +56,8 @@ it("gives no partition to two members, none that another still has, and in the e
   );
 });
 
-it("two changes are enough if all members subscribe to the same topics", () => {
-  fc.assert(
+it("two changes are enough if all members subscribe to the same topics", async () => {
+  await fc.assert(
     fc.property(group, ({ members: given, counts: sizes }) => {
       const members = given.map((each, i) => ({ ...each, topics, memberId: `m${i}` }));
       expect(settle(members, new Map(topics.map((topic, i) => [topic, sizes[i]!]))).round).toBeLessThanOrEqual(3);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { IncomingRecord } from "../api";
 import { type Order, type Work, WorkOrder } from "./work-order";
 
@@ -54,9 +54,14 @@ const keys = fc.array(fc.array(fc.constantFrom("a", "b", "c", null), { maxLength
   maxLength: 3,
 });
 
-it.each(["partition", "key"] as const)("keeps the order of a %s, and commits nothing that is not handled", (order) => {
-  fc.assert(fc.property(keys, fc.array(fc.nat(1000), { maxLength: 100 }), (all, steps) => play(order, all, steps)));
-});
+it.each(["partition", "key"] as const)(
+  "keeps the order of a %s, and commits nothing that is not handled",
+  async (order) => {
+    await fc.assert(
+      fc.property(keys, fc.array(fc.nat(1000), { maxLength: 100 }), (all, steps) => play(order, all, steps)),
+    );
+  },
+);
 
 it("a slow record holds back the offsets of quick ones behind it, not their work", () => {
   const work = new WorkOrder("key");

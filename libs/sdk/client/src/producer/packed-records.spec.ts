@@ -1,6 +1,6 @@
 import { partitionOfKey } from "@moldau/base";
 import { buildBatch, type RecordDraft } from "@moldau/record-batch";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { BatchMemory } from "./batch-memory";
 import { isPlain, PackedRecords, partitionOfPlainKey } from "./packed-records";
 import { readRecord } from "./read-record";
@@ -18,7 +18,7 @@ const record = fc.record({
 });
 const listener = { onAcknowledged: () => undefined, onFailed: () => undefined };
 
-test("packed records have the bytes and partitions of single ones, and can be unpacked", () => {
+test("packed records have the bytes and partitions of single ones, and can be unpacked", async () => {
   const memory = new BatchMemory();
   const property = fc.property(fc.array(record, { minLength: 1, maxLength: 80, size: "max" }), (records) => {
     let unpacked: readonly RecordDraft[] = [];
@@ -41,5 +41,5 @@ test("packed records have the bytes and partitions of single ones, and can be un
       keys.map((key) => partitionOfKey(Buffer.from(key), 97)),
     );
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

@@ -1,5 +1,5 @@
 import type { Draft } from "@moldau/console-api";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { bytesOf, draftOf } from "./drafts";
 
 const part = { topic: "t", isKey: false, title: "the value", registry: undefined };
@@ -12,7 +12,7 @@ it("produces a record again with the same bytes, also after a text field has nor
     fc.oneof(texts, fc.string({ unit: "binary" })).map((text) => Buffer.from(text)),
   );
   const hexOf = (data: Uint8Array | null) => data && Buffer.from(data).toString("hex");
-  const property = fc.asyncProperty(bytes, async (value) => {
+  const property = fc.property(bytes, async (value) => {
     const record = { topic: "t", partition: 0, offset: 0, timestampMs: 0, key: null, value, headers: [] };
     const draft = (await draftOf(record, undefined)).value;
     expect(hexOf(await bytesOf({ ...draft, text: draft.text.replace(/\r\n?/g, "\n") }, part))).toBe(hexOf(value));

@@ -1,6 +1,6 @@
 import type { IncomingRecord } from "@moldau/client";
 import type { Range } from "@moldau/console-api";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { Scan, type ScanOptions } from "./scan";
 
 const recordAt = (partition: number, offset: number, timestampMs: number, matches: boolean): IncomingRecord => ({
@@ -20,7 +20,7 @@ it("finds each match once and in order, whatever the gaps, page sizes and interr
     { maxLength: 120, size: "max" },
   );
   const small = fc.integer({ min: 1, max: 12 });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     writes,
     fc.boolean(),
     small,

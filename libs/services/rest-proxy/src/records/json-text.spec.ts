@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compact, fieldsOf, partsOf } from "./json-text";
 import { ObjectSplitter } from "./object-splitter";
 
@@ -6,7 +6,7 @@ const signs = fc.string({ unit: fc.constantFrom(...'\\"{}[],: a\n') });
 const objects = fc.array(fc.dictionary(signs, fc.oneof(signs, fc.jsonValue())));
 const seeded = { seed: 1, numRuns: 100 };
 
-it("takes arrays and objects apart as JSON.parse does", () => {
+it("takes arrays and objects apart as JSON.parse does", async () => {
   const property = fc.property(objects, (all) => {
     const found = partsOf(JSON.stringify(all, null, 2)).map((json) =>
       [...fieldsOf(json)].map(([name, value]) => [name, compact(value)]),
@@ -15,10 +15,10 @@ it("takes arrays and objects apart as JSON.parse does", () => {
       all.map((each) => Object.entries(each).map(([name, value]) => [name, JSON.stringify(value)])),
     );
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
-it("finds the objects of a stream however it is cut", () => {
+it("finds the objects of a stream however it is cut", async () => {
   const property = fc.property(
     objects,
     fc.integer({ min: 1, max: 40 }),
@@ -30,7 +30,7 @@ it("finds the objects of a stream however it is cut", () => {
       expect([pieces.flatMap((piece) => [...splitter.push(piece)]), splitter.pending]).toEqual([texts, 0]);
     },
   );
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
 it("rejects an array, and an object that does not end", () => {

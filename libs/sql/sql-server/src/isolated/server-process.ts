@@ -43,7 +43,7 @@ const FATAL_REPORT = /^(?:<--- Last few GCs|FATAL ERROR|# Fatal)/;
 export class ServerProcess {
   /** Proves to the process that a request on its loopback port was relayed by its parent. */
   readonly secret = randomBytes(24).toString("hex");
-  readonly agent = new Agent({ keepAlive: true, maxFreeSockets: 64, noDelay: true });
+  readonly agent = new Agent({ keepAlive: true, maxFreeSockets: 64 });
   /** Rejects with a `ProcessEnd`. */
   readonly ready: Promise<ServerMessage & { kind: "ready" }>;
   readonly ended: Promise<ProcessEnd>;

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { integerBytes, integerText, parseIntegers } from "./integer-rows";
 
-it("prints and parses integers as JSON does, unless the row is long", () => {
+it("prints and parses integers as JSON does, unless the row is long", async () => {
   const rows = fc.array(fc.oneof(fc.maxSafeInteger(), fc.integer(), fc.nat(10)), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(rows, (row) => {
       const json = JSON.stringify(row);
       const bytes = Uint8Array.from(json, (character) => character.charCodeAt(0));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { examples } from "../testing/evaluate";
 import { randomSql } from "../testing/random-sql";
 import {
@@ -20,9 +20,9 @@ function withoutPositions(node: unknown): unknown {
 }
 
 describe("parsing and formatting", () => {
-  it("gives the same tree for the formatted statement", () => {
+  it("gives the same tree for the formatted statement", async () => {
     const statements = fc.gen().map((gen) => randomSql({ below: (limit) => gen(fc.nat, limit - 1) }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.noBias(statements), (text) => {
         const statement = parseStatement(text);
         expect(withoutPositions(parseStatement(formatStatement(statement)))).toEqual(withoutPositions(statement));

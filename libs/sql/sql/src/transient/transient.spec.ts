@@ -1,7 +1,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { type Row, Types } from "@moldau/rows";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Source } from "../catalog";
 import { FunctionRegistry } from "../functions";
 import { parseStatement, type Query } from "../syntax";
@@ -76,7 +76,7 @@ describe("planAccess", () => {
     });
   });
 
-  it("never excludes a row that WHERE accepts", () => {
+  it("never excludes a row that WHERE accepts", async () => {
     const column = fc.constantFrom("k", "ROWOFFSET");
     const number = fc.constantFrom("0", "1", "2", "3", "1.5", "2.0", "2e0", "4294967297");
     const operator = fc.constantFrom("=", "<", "<=", ">", ">=", "!=");
@@ -99,7 +99,7 @@ describe("planAccess", () => {
         (keys?.some(([each]) => each === key) ?? true) && at >= (offset.from ?? 0) && at <= (offset.to ?? Infinity);
       expect(rows.filter((row) => matches(row) && !isRead(row))).toEqual([]);
     };
-    fc.assert(fc.property(condition, check), { seed: 1, numRuns: 300 });
+    await fc.assert(fc.property(condition, check), { seed: 1, numRuns: 300 });
   });
 });
 

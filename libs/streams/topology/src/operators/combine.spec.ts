@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { combineByKey } from "../dsl/planner-steps";
 import { StreamsBuilder } from "../dsl/streams-builder";
 import { Serdes } from "../serdes/serdes";
@@ -53,8 +53,8 @@ const anyInputs = fc
     all.map(([key, jitterMs, dice], index) => ({ key, timestampMs: index + jitterMs, commits: dice === 0 })),
   );
 
-it("changes neither a result, nor its timestamp, nor which records are late", () => {
-  fc.assert(
+it("changes neither a result, nor its timestamp, nor which records are late", async () => {
+  await fc.assert(
     fc.property(anyWindows, anyInputs, (windows, inputs) => {
       const { results, late } = finalCounts(windows, inputs, false);
       expect(finalCounts(windows, inputs, true)).toMatchObject({ results, late });

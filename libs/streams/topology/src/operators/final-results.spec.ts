@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { KGroupedStream, KStream, KTable } from "../dsl/api";
 import { aggregateSlices } from "../dsl/planner-steps";
 import { StreamsBuilder } from "../dsl/streams-builder";
@@ -92,9 +92,9 @@ describe.each<[string, (input: KStream<string, string>) => Results]>([
     ).toEqual(expected);
   });
 
-  it("emit no record twice", () => {
+  it("emit no record twice", async () => {
     const record = fc.tuple(fc.constantFrom("a", "b"), fc.integer({ min: 50, max: 100 }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(record, { minLength: 5 }), (records) => {
         const emitted = finalResults(records).flatMap((result) => result.split("+"));
         expect(emitted).toEqual([...new Set(emitted)]);

@@ -1,5 +1,5 @@
 // Operators against naive models, with out-of-order input, caches of several sizes, and restarts from the changelogs.
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { KTable } from "../dsl/api";
 import { StreamsBuilder } from "../dsl/streams-builder";
 import { Serdes } from "../serdes/serdes";
@@ -17,7 +17,7 @@ const event = fc.record({
 });
 type Event = typeof event extends fc.Arbitrary<infer T> ? T : never;
 
-function check(
+async function check(
   build: (builder: StreamsBuilder) => void,
   verify: (harness: Harness, events: Event[]) => void,
   deletes = false,
@@ -39,7 +39,7 @@ function check(
       verify(harness, events);
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 }
 
 const grouped = (builder: StreamsBuilder) => builder.stream(["a", "b"], strings).groupByKey();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { delimited, int32Key, int64Key, undelimited } from "../bytes/binary";
 import { MapStore } from "../testing/harness";
 import { SegmentedLayout } from "./segmented-layout";
@@ -8,7 +8,7 @@ const open = (bytes = new MapStore()) =>
 const idOf = (key: string, timeMs: number) => key + int64Key(timeMs) + int32Key(0);
 
 describe("SegmentedLayout.search", () => {
-  it("finds what fetch finds, across writes, deletions and expiry", () => {
+  it("finds what fetch finds, across writes, deletions and expiry", async () => {
     const timeMs = fc.nat(20).map((n) => n * 15_000);
     const step = fc.record({
       action: fc.constantFrom("put", "put", "put", "put", "put large", "delete", "search", "search", "checkpoint"),
@@ -31,7 +31,7 @@ describe("SegmentedLayout.search", () => {
         }
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
   it("scans the store once for a key", () => {

@@ -1,5 +1,5 @@
 /** The public keys of an identity provider. Source: RFC 7517. */
-import { createPublicKey, type JsonWebKey, type KeyObject } from "node:crypto";
+import { createPublicKey, type KeyObject, type webcrypto } from "node:crypto";
 import { isSignedBy, type SignedToken } from "./signed-token";
 
 export interface VerificationKey {
@@ -8,6 +8,8 @@ export interface VerificationKey {
   readonly algorithm: string | undefined;
   readonly key: KeyObject;
 }
+
+type JsonWebKey = webcrypto.JsonWebKey & { kid?: unknown };
 
 /** A real provider has only a few keys. */
 const KEYS_MAX = 100;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Assignment, countPartitions, sameAssignment } from "../assignment";
 import { range } from "./range";
 import { type Assignor, type AssignorMember } from "./assignor";
@@ -62,8 +62,8 @@ describe.each([
   ["uniform", uniform],
   ["range", range],
 ])("assignor %s", (_name, assignor) => {
-  it("assigns every partition of a subscribed topic to exactly one subscriber", () => {
-    fc.assert(
+  it("assigns every partition of a subscribed topic to exactly one subscriber", async () => {
+    await fc.assert(
       fc.property(cases(false), cases(false), (before, now) => {
         const owner = owners(run(assignor, now, run(assignor, before)));
         for (const [topicId, count] of now.counts) {
@@ -81,8 +81,8 @@ describe.each([
     );
   });
 
-  it("does not depend on the order of members and topics", () => {
-    fc.assert(
+  it("does not depend on the order of members and topics", async () => {
+    await fc.assert(
       fc.property(cases(false), (given) => {
         const turned = {
           counts: new Map([...given.counts].reverse()),
@@ -98,8 +98,8 @@ describe.each([
 });
 
 describe("uniform", () => {
-  it("gives members with the same subscription the same number of partitions, or one more", () => {
-    fc.assert(
+  it("gives members with the same subscription the same number of partitions, or one more", async () => {
+    await fc.assert(
       fc.property(cases(true), cases(true), (before, now) => {
         const sizes = loads(run(uniform, now, run(uniform, before)), now);
         expect(Math.max(...sizes) - Math.min(...sizes)).toBeLessThanOrEqual(1);
@@ -107,8 +107,8 @@ describe("uniform", () => {
     );
   });
 
-  it("moves nothing if nothing changed", () => {
-    fc.assert(
+  it("moves nothing if nothing changed", async () => {
+    await fc.assert(
       fc.property(fc.boolean().chain(cases), (given) => {
         const first = run(uniform, given);
         const second = run(uniform, given, first);
@@ -119,8 +119,8 @@ describe("uniform", () => {
     );
   });
 
-  it("moves only the partitions of a member that leaves", () => {
-    fc.assert(
+  it("moves only the partitions of a member that leaves", async () => {
+    await fc.assert(
       fc.property(cases(true), cases(true), (earlier, given) => {
         fc.pre(given.subscriptions.size > 1);
         // From any balanced state, not only the result of a first assignment.
@@ -133,8 +133,8 @@ describe("uniform", () => {
     );
   });
 
-  it("takes only as many partitions from the others as a new member needs", () => {
-    fc.assert(
+  it("takes only as many partitions from the others as a new member needs", async () => {
+    await fc.assert(
       fc.property(cases(true), (given) => {
         const before = run(uniform, given);
         const grown = {
@@ -150,8 +150,8 @@ describe("uniform", () => {
     );
   });
 
-  it("is as even as different subscriptions allow: moving any single partition would not help", () => {
-    fc.assert(
+  it("is as even as different subscriptions allow: moving any single partition would not help", async () => {
+    await fc.assert(
       fc.property(cases(false), cases(false), (before, now) => {
         const result = run(uniform, now, run(uniform, before));
         const load = new Map(

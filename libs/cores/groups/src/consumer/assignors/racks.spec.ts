@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Assignment, countPartitions, sameAssignment } from "../assignment";
 import type { Assignor, AssignorMember } from "./assignor";
 import type { PartitionRacks } from "./assignor";
@@ -144,8 +144,8 @@ describe.each([
   ["uniform", uniform],
   ["range", range],
 ])("assignor %s with racks", (_name, assignor) => {
-  it("assigns every partition of a subscribed topic to exactly one subscriber", () => {
-    fc.assert(
+  it("assigns every partition of a subscribed topic to exactly one subscriber", async () => {
+    await fc.assert(
       fc.property(cases(false), cases(false), (earlier, now) => {
         const owner = owners(run(assignor, now, { previous: run(assignor, earlier) }));
         for (const [topicId, partitions] of now.racks) {
@@ -161,8 +161,8 @@ describe.each([
     );
   });
 
-  it("has at least as many local partitions as without racks, unless loads are more even", () => {
-    fc.assert(
+  it("has at least as many local partitions as without racks, unless loads are more even", async () => {
+    await fc.assert(
       fc.property(cases(false), cases(false), (earlier, now) => {
         const previous = run(assignor, earlier);
         const [withRacks, without] = [
@@ -175,7 +175,7 @@ describe.each([
     );
   });
 
-  it("ignores racks that make no difference", () => {
+  it("ignores racks that make no difference", async () => {
     const nobody = (given: Case): Case => ({
       ...given,
       members: given.members.map((each) => ({ ...each, rackId: null })),
@@ -188,7 +188,7 @@ describe.each([
       members: given.members.map((each) => ({ ...each, rackId: each.rackId ?? "r2" })),
       racks: new Map([...given.racks].map(([id, partitions]) => [id, partitions.map(() => RACKS)])),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases(false), cases(false), fc.constantFrom(nobody, one, everywhere), (earlier, given, how) => {
         const now = how(given);
         const previous = run(assignor, earlier);
@@ -197,8 +197,8 @@ describe.each([
     );
   });
 
-  it("does not depend on the order of members and topics", () => {
-    fc.assert(
+  it("does not depend on the order of members and topics", async () => {
+    await fc.assert(
       fc.property(cases(false), (given) => {
         const turned = { racks: new Map([...given.racks].reverse()), members: [...given.members].reverse() };
         expectSame(run(assignor, given), run(assignor, turned));
@@ -208,8 +208,8 @@ describe.each([
 });
 
 describe("uniform with racks", () => {
-  it("is as even as without racks, and no even assignment has more local partitions", () => {
-    fc.assert(
+  it("is as even as without racks, and no even assignment has more local partitions", async () => {
+    await fc.assert(
       fc.property(cases(true), cases(true), (earlier, now) => {
         const result = run(uniform, now, { previous: run(uniform, earlier) });
         const sizes = loads(result, now);
@@ -220,8 +220,8 @@ describe("uniform with racks", () => {
     );
   });
 
-  it("is as even as without racks if subscriptions differ", () => {
-    fc.assert(
+  it("is as even as without racks if subscriptions differ", async () => {
+    await fc.assert(
       fc.property(cases(false), cases(false), (earlier, now) => {
         const previous = run(uniform, earlier);
         const [withRacks, without] = [
@@ -233,8 +233,8 @@ describe("uniform with racks", () => {
     );
   });
 
-  it("leaves no pair of partitions whose exchange would make more of them local", () => {
-    fc.assert(
+  it("leaves no pair of partitions whose exchange would make more of them local", async () => {
+    await fc.assert(
       fc.property(cases(false), (now) => {
         const result = run(uniform, now);
         const at = now.members.flatMap((member) =>
@@ -274,8 +274,8 @@ describe("uniform with racks", () => {
     expect(loads(first, given)).toEqual([3, 3, 3]);
   });
 
-  it("moves nothing if nothing changed", () => {
-    fc.assert(
+  it("moves nothing if nothing changed", async () => {
+    await fc.assert(
       fc.property(fc.boolean().chain(cases), fc.boolean().chain(cases), (earlier, now) => {
         const first = run(uniform, now, { previous: run(uniform, earlier) });
         expectSame(run(uniform, now, { previous: first }), first);
@@ -283,8 +283,8 @@ describe("uniform with racks", () => {
     );
   });
 
-  it("moves no more partitions than without racks, except to make partitions local", () => {
-    fc.assert(
+  it("moves no more partitions than without racks, except to make partitions local", async () => {
+    await fc.assert(
       fc.property(fc.boolean().chain(cases), fc.boolean().chain(cases), (earlier, now) => {
         const previous = run(uniform, earlier);
         const [withRacks, without] = [
@@ -303,10 +303,10 @@ describe("uniform with racks", () => {
 });
 
 describe("range with racks", () => {
-  it("divides each topic as evenly as without racks", () => {
+  it("divides each topic as evenly as without racks", async () => {
     const sizes = (result: Result, { members }: Case, topicId: string): number[] =>
       members.map(({ memberId }) => result.get(memberId)?.get(topicId)?.length ?? 0).sort();
-    fc.assert(
+    await fc.assert(
       fc.property(cases(false), (given) => {
         const [withRacks, without] = [run(range, given), run(range, given, { ignoreRacks: true })];
         for (const topicId of TOPICS) expect(sizes(withRacks, given, topicId)).toEqual(sizes(without, given, topicId));
@@ -314,8 +314,8 @@ describe("range with racks", () => {
     );
   });
 
-  it("has the maximum number of local partitions of a single topic", () => {
-    fc.assert(
+  it("has the maximum number of local partitions of a single topic", async () => {
+    await fc.assert(
       fc.property(cases(true), (given) => {
         const alone = { ...given, racks: new Map([[TOPICS[0]!, given.racks.get(TOPICS[0]!)!]]) };
         const memberRacks = given.members.map(({ rackId }) => rackId);
@@ -324,12 +324,12 @@ describe("range with racks", () => {
     );
   });
 
-  it("assigns equal partition numbers to the same member, so that topics with the same subscribers can be joined", () => {
+  it("assigns equal partition numbers to the same member, so that topics with the same subscribers can be joined", async () => {
     const equal = cases(true).map((given) => {
       const count = Math.min(...[...given.racks.values()].map(({ length }) => length));
       return { ...given, racks: new Map([...given.racks].map(([id, partitions]) => [id, partitions.slice(0, count)])) };
     });
-    fc.assert(
+    await fc.assert(
       fc.property(equal, (given) => {
         for (const assignment of run(range, given).values()) {
           const [first] = assignment.values();
