@@ -7,6 +7,7 @@ import { addToSequence, follows, MAX_SEQUENCE } from "./sequence";
 import { headerOf } from "./testing/batches";
 
 const REFUSED = { kind: "refused" } as const;
+// eslint-disable-next-line tests/no-sleep -- The core has no clock, and gets its time from the test.
 const settings = { minInsyncReplicas: 1, replicaLagTimeMaxMs: 100, producerIdExpirationMs: 1e9 };
 
 function leaderOf(replicas: number[], minInsyncReplicas: number, isr: readonly number[] = replicas): PartitionReplica {

@@ -25,7 +25,8 @@ it("agrees with JavaScript's engine on seeded patterns", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "a", "b", "1", "é"), maxLength: 5 });
   const property = fc.property(choice, choice, text, (first, rest, each) => {
     const pattern = `^(${first})(?:${rest})$`;
-    expect(matches(pattern, each)).toBe(new RegExp(pattern, "u").test(each));
+    // Some patterns are exponential, and need the budget of a large record.
+    expect(backtrackingPattern(pattern)(each, new Budget(1_000_000, 64))).toBe(new RegExp(pattern, "u").test(each));
   });
   await fc.assert(property, { seed: 1, numRuns: 1000 });
 });
