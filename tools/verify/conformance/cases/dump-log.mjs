@@ -19,8 +19,8 @@ const filesAtOnce = 400;
 /** Kafka 4.4 takes the first record of a segment for a gap, unless its offset is 0. */
 const falseGaps = /^ {2}-1 is followed by \d+\n/gm;
 const emptyTitles = /^Non-consecutive offsets in .*\n(?! {2})/gm;
-/** Without native access, the JVM prints a warning about the codecs on standard error, which is compared. */
-const javaOptions = ["-Xmx512m", "--enable-native-access=ALL-UNNAMED"];
+/** Without these permissions, the JVM prints warnings about the codecs on standard error, which is compared. */
+const javaOptions = ["-Xmx512m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"];
 
 const runs = [
   { name: "deep iteration", flags: ["--deep-iteration"], wanted: (path) => /\.(log|snapshot|txnindex)$/.test(path) },

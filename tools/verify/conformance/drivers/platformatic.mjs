@@ -1,7 +1,6 @@
 // Driver for @platformatic/kafka, which uses only new API versions.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import zlib from "node:zlib";
 import { pathToFileURL } from "node:url";
 import {
   Collected,
@@ -146,9 +145,6 @@ await drive({
     return {};
   },
   produce: async () => {
-    if (task.codec === "zstd" && !zlib.zstdCompressSync) {
-      return { skipped: "it uses Node's zstd, which exists from 22.15 on" };
-    }
     const producer = new Producer(shared);
     const all = records();
     for (const run of inRequests(all)) {
