@@ -31,3 +31,16 @@ it.each([
   "SELECT 1 FROM pg_index UNION SELECT 1 FROM pg_class",
   "SELECT 1 FROM pg_class WHERE oid NOT IN (SELECT indrelid FROM pg_index)",
 ])("plans what can have rows: %s", (sql) => expect(translated(sql)).toEqual([sql]));
+
+it.each([
+  ["~~", "LIKE"],
+  ["!~~", "NOT LIKE"],
+  ["~~*", "ILIKE"],
+  ["!~~*", "NOT ILIKE"],
+  ["||", "||"],
+  ["!~", "!~"],
+])("writes the qualified operator %s as %s", (operator, expected) =>
+  expect(translated(`SELECT relname OPERATOR(pg_catalog.${operator}) '~~' FROM pg_class`)).toEqual([
+    `SELECT relname ${expected} '~~' FROM pg_class`,
+  ]),
+);
