@@ -9,8 +9,8 @@ export interface Disturbance {
 
 /** Processes run this many times longer, on average, than they are paused. */
 const RUNNING_FACTOR = 5;
-/** Ends with its parent, even if that is killed. */
-const BUSY_LOOP = "for (const parent = process.ppid; ; process.kill(parent, 0)) for (let i = 0; i < 1e8; i++);";
+/** Ends with this process, even if that is killed before the loop has started. */
+const BUSY_LOOP = `for (; ; process.kill(${process.pid}, 0)) for (let i = 0; i < 1e8; i++);`;
 
 /**
  * Until `child` exits, runs busy loops and pauses a random half of the child and its descendants at random times, as a busy
