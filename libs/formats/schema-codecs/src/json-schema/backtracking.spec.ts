@@ -23,12 +23,22 @@ it("agrees with JavaScript's engine on seeded patterns", async () => {
     };
   });
   const text = fc.string({ unit: fc.constantFrom("a", "a", "b", "1", "é"), maxLength: 5 });
+  const overBudget: string[] = [];
   const property = fc.property(choice, choice, text, (first, rest, each) => {
     const pattern = `^(${first})(?:${rest})$`;
-    // Some patterns are exponential, and need the budget of a large record.
-    expect(backtrackingPattern(pattern)(each, new Budget(1_000_000, 64))).toBe(new RegExp(pattern, "u").test(each));
+    let isMatch: boolean;
+    try {
+      isMatch = matches(pattern, each);
+    } catch (error) {
+      expect((error as Error).message).toContain("too much work");
+      overBudget.push(pattern);
+      isMatch = backtrackingPattern(pattern)(each, new Budget(1_000_000, 64));
+    }
+    expect(isMatch).toBe(new RegExp(pattern, "u").test(each));
   });
   await fc.assert(property, { seed: 1, numRuns: 1000 });
+  // The seed generates one exponential search. All others must fit the budget of their own text.
+  expect(overBudget).toHaveLength(1);
 });
 
 it.each([
