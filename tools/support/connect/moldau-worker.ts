@@ -1,15 +1,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { pathToFileURL } from "node:url";
 import { bundleOf, freePort, Program } from "../cluster";
 import { ConnectApi } from "./connect-api";
 import { type JavaWorker, type JavaWorkerOptions, workerProperties } from "./java-worker";
 
 export interface MoldauWorkerOptions extends Pick<JavaWorkerOptions, "bootstrap" | "properties"> {
-  /** Runs the bundle of `apps/connect`, which must be built, instead of its sources. */
-  readonly bundled?: boolean;
-  /** Another built checkout, whose bundle runs instead. */
+  /** The built checkout whose bundle runs. Default: this one. */
   readonly checkout?: string | undefined;
   /** A worker that starts on the port of a killed one gets its tasks at once. Default: a free port. */
   readonly port?: number;
@@ -18,17 +15,13 @@ export interface MoldauWorkerOptions extends Pick<JavaWorkerOptions, "bootstrap"
 
 export type MoldauWorker = JavaWorker & { readonly port: number };
 
-const root = join(__dirname, "../../..");
-
 /** Runs Moldau's worker in its own process, and waits until it has joined its group. @throws with its output */
 export async function startMoldauWorker(options: MoldauWorkerOptions): Promise<MoldauWorker> {
   const port = options.port ?? (await freePort());
   const directory = mkdtempSync(join(tmpdir(), "moldau-worker-"));
   const file = join(directory, "worker.properties");
   writeFileSync(file, workerProperties(port, options));
-  const loader = pathToFileURL(require.resolve("tsx")).href;
-  const sources = ["--conditions=@moldau/source", "--import", loader, join(root, "apps/connect/src/main.ts")];
-  const args = [...(options.bundled ? [bundleOf("connect", options.checkout)] : sources), file];
+  const args = [bundleOf("connect", options.checkout), file];
   const program = Program.node(args, { env: { ...process.env, ...options.env } });
   const stop = async (signal?: NodeJS.Signals): Promise<void> => {
     await program.stop(signal);

@@ -43,7 +43,7 @@ export async function runUnderKills(options: SinkUnderKills): Promise<{ count: n
   try {
     await admin.createTopic({ name: TOPIC, partitions: PARTITIONS });
     for (let round = 0; ; round++) {
-      worker = await startMoldauWorker({ bootstrap: bootstrap.join(), bundled: true, port: worker?.port, properties });
+      worker = await startMoldauWorker({ bootstrap: bootstrap.join(), port: worker?.port, properties });
       if (round === 0) await worker.api.put("sink", { topics: TOPIC, "tasks.max": 2, ...options.config });
       await produce();
       await until("the sink has caught up", async () => (await committed()) === count, { intervalMs: 500 });

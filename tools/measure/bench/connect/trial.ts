@@ -60,7 +60,7 @@ export class Trial {
     const options = { bootstrap: setup.bootstrap.join(), properties };
     const launchedMs = performance.now();
     const worker = await (side !== "debezium"
-      ? startMoldauWorker({ ...options, bundled: true, checkout: side === "release" ? setup.release : undefined })
+      ? startMoldauWorker({ ...options, checkout: side === "release" ? setup.release : undefined })
       : startJavaWorker({ ...options, debezium: true, benchmark: true }));
     const seconds = (performance.now() - launchedMs) / 1000;
     return new Trial(setup, worker, { seconds, cpuSeconds: cpuSeconds(worker.program.child.pid!) });

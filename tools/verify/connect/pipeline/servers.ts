@@ -82,7 +82,7 @@ export class Servers {
 
   private async startWorker(port?: number): Promise<void> {
     const bootstrap = this.cluster.bootstrap.join();
-    this.worker = await startMoldauWorker({ bootstrap, port, bundled: true, properties: WORKER_PROPERTIES });
+    this.worker = await startMoldauWorker({ bootstrap, port, properties: WORKER_PROPERTIES });
     // The worker's warnings show how it recovers.
     this.worker.program.child.stderr!.pipe(process.stdout);
   }

@@ -63,7 +63,6 @@ async function compareWorkers(): Promise<void> {
   const startMoldau = (group: string) =>
     startMoldauWorker({
       bootstrap,
-      bundled: true,
       properties: { "group.id": group, "connector.allowed.paths": folder },
     }).then(kept);
   try {

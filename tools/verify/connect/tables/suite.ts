@@ -62,7 +62,7 @@ for (const name of ["postgresql", "mysql"] as const) {
         "offset.flush.interval.ms": 200,
         "exactly.once.source.support": isPostgres ? "enabled" : "disabled",
       };
-      ({ api } = worker = await startMoldauWorker({ bootstrap: cluster.bootstrap.join(), bundled: true, properties }));
+      ({ api } = worker = await startMoldauWorker({ bootstrap: cluster.bootstrap.join(), properties }));
       server = await (isPostgres ? startPostgres() : startMysql("mysql"));
       await server.reset();
       for (const database of ["shop", "copy"] as const)

@@ -23,7 +23,7 @@ export async function checkTakeover(bootstrap: string, folder: string, faults: r
     "value.converter": "StringConverter",
   };
   const workers = new Set<MoldauWorker>();
-  const start = async () => workers.add(await startMoldauWorker({ bootstrap, bundled: true, properties }));
+  const start = async () => workers.add(await startMoldauWorker({ bootstrap, properties }));
   const consumer = createConsumer({ bootstrap: bootstrap.split(","), isolation: "read_committed" });
   const counts = Array.from({ length: TASKS }, () => 0);
 

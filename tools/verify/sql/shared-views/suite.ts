@@ -103,7 +103,7 @@ describeUnless(!findPostgres() && "PostgreSQL is not installed")("shared-views",
       const tenancy = await enterTenant(cluster.bootstrap);
       defer(() => tenancy.finish());
       const { bootstrap } = tenancy;
-      const worker = await startMoldauWorker({ bootstrap: bootstrap.join(), bundled: true });
+      const worker = await startMoldauWorker({ bootstrap: bootstrap.join() });
       defer(() => worker.stop("SIGKILL"));
       const server = await ServerProcess.start(bootstrap, temporaryFolder("shared-views"));
       defer(() => server.program.stop("SIGKILL"));

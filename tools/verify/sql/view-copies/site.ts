@@ -125,6 +125,6 @@ export class Site {
   }
 
   private async startWorker(port?: number): Promise<void> {
-    this.worker = await startMoldauWorker({ bootstrap: this.cluster.bootstrap.join(), port, bundled: true });
+    this.worker = await startMoldauWorker({ bootstrap: this.cluster.bootstrap.join(), port });
   }
 }
