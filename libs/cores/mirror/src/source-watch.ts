@@ -37,7 +37,7 @@ export class SourceWatch {
   #completeMs: number | undefined;
   /** The source's ends that are not committed here yet, oldest first. */
   #samples: { endOffset: number; atMs: number }[] = [];
-  readonly #writers = new Map<number, ForeignWriter>();
+  readonly #writers = new BoundedMap<number, ForeignWriter>(WRITERS_MAX);
   /** When batches without a producer id have arrived, by offset. */
   readonly #unclaimed = new Map<number, number>();
   /** When a reader first asked for each offset beyond the source's end. */
@@ -80,9 +80,7 @@ export class SourceWatch {
 
   /** A batch that no gateway of this cluster has forwarded. */
   noteForeign(writer: ForeignWriter): void {
-    this.#writers.delete(writer.producerId);
     this.#writers.set(writer.producerId, writer);
-    if (this.#writers.size > WRITERS_MAX) this.#writers.delete(this.#writers.keys().next().value!);
   }
 
   /** A batch without a producer id, which counts as foreign unless a gateway claims it. */

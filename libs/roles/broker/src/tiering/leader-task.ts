@@ -1,7 +1,7 @@
 // The tiered storage of one partition at its leader. The manifest is the object that lists the partition's segments in the
 // bucket, and the leader claims it with a conditional write, which fences earlier leaders. A sweep compares the manifest with
 // the bucket's objects, repairs damaged ones, and deletes those that it does not list.
-import { backoffMs, KafkaError } from "@moldau/base";
+import { backoffMs, BoundedMap, KafkaError } from "@moldau/base";
 import type { NumberKey } from "@moldau/config";
 import { within } from "@moldau/host";
 import { bucketClaimOf } from "@moldau/metadata";
@@ -97,7 +97,7 @@ export class LeaderTask {
   readonly #repairs: Repairs;
   readonly #onOutdated: TaskOptions["onOutdated"];
   readonly #last: TaskOptions["last"];
-  readonly #uploadRequests = new Map<string, { endOffset: number; isRunning: boolean }>();
+  readonly #uploadRequests = new BoundedMap<string, { endOffset: number; isRunning: boolean }>(UPLOAD_REQUESTS_MAX);
   readonly #abort = new AbortController();
   readonly #catchUp: TaskOptions["catchUp"];
   #state: "catching-up" | "unchecked" | "outdated" | "active" | "stopped";
@@ -191,7 +191,6 @@ export class LeaderTask {
   requestUpload({ id, verifies }: { id: string; verifies: boolean }): UploadProgress {
     const requests = this.#uploadRequests;
     if (!requests.has(id)) {
-      if (requests.size >= UPLOAD_REQUESTS_MAX) requests.delete(requests.keys().next().value!);
       // A new leader does not know yet how much of its log is committed.
       const { error, offset } = this.hosted.replica.latestOffset("uncommitted");
       this.#urgentOffset = error === KafkaError.NONE ? offset : this.hosted.log.logEndOffset;
