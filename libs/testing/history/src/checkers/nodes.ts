@@ -19,8 +19,7 @@ function checkWatermark(history: History, findings: Findings, type: WatermarkEve
     const before = last.get(key);
     if (before !== undefined && event.offset < before.offset) {
       findings.violation(
-        `${event.partition}: the ${type.replaceAll("-", " ")} on node ${event.node} went from ${before.offset} to ` +
-          `${event.offset} within leader epoch ${event.leaderEpoch}`,
+        `${event.partition}: the ${type.replaceAll("-", " ")} on node ${event.node} went from ${before.offset} to ${event.offset} within leader epoch ${event.leaderEpoch}`,
         before,
         event,
       );

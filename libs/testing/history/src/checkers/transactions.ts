@@ -77,8 +77,7 @@ export const tornTransaction: Checker = (history, findings) => {
       const { offset } = send.outcome;
       if (offset < lowestPositionCommitted || (offset > highestReadCommitted && !finished)) continue;
       findings.violation(
-        `transaction ${id}: ${seen.value} in ${seen.partition} is visible, ${send.value} at offset ${offset} of ` +
-          `${send.partition} is not`,
+        `transaction ${id}: ${seen.value} in ${seen.partition} is visible, ${send.value} at offset ${offset} of ${send.partition} is not`,
         seen,
         send,
         history.transactions.get(id),

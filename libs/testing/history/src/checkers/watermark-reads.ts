@@ -34,9 +34,8 @@ export const staleHighWatermark: Checker = (history, findings) => {
       findings.checked++;
       if (highest === undefined || highest.outcome.offset < read.highWatermark) continue;
       findings.violation(
-        `${name}: node ${read.node} returned the high watermark ${read.highWatermark} in leader epoch ${read.leaderEpoch} to a ` +
-          `${read.request} sent at ${Math.round(read.invokeMs)} ms, but offset ${highest.outcome.offset} was acknowledged at ` +
-          `${Math.round(highest.outcome.endMs)} ms`,
+        `${name}: node ${read.node} returned the high watermark ${read.highWatermark} in leader epoch ${read.leaderEpoch} to a ${read.request} sent at ${Math.round(read.invokeMs)} ms, ` +
+          `but offset ${highest.outcome.offset} was acknowledged at ${Math.round(highest.outcome.endMs)} ms`,
         highest,
         read,
       );

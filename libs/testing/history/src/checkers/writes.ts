@@ -39,8 +39,7 @@ export const unseenAfterHeal: Checker = (history, findings) => {
       findings.checked++;
       if (send.outcome.offset <= partition.highestRead || partition.readBy.has(send.value)) continue;
       findings.violation(
-        `${partition.name}: ${send.value} was acknowledged at offset ${send.outcome.offset} and was not read by the ` +
-          `final reads, which ended at ${partition.highestRead}`,
+        `${partition.name}: ${send.value} was acknowledged at offset ${send.outcome.offset} and was not read by the final reads, which ended at ${partition.highestRead}`,
         send,
         finalReads,
       );
