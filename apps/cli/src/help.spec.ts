@@ -18,6 +18,21 @@ it.each([
   expect(moldau(line)).toEqual({ status: 0, stdout, stderr: "" });
 });
 
-it("lists the commands if there is none of that name", () => {
-  expect(moldau("help topci")).toMatchObject({ status: 2, stderr: expect.stringContaining("needs one of up, status") });
+it.each([
+  ["help topci", "unknown command 'topci' (see moldau --help)"],
+  ["topic help lsit", "unknown command 'lsit' (see moldau topic --help)"],
+  ["server --confg x", "unknown option '--confg'; see moldau server --help"],
+  ["server --config", "option '--config <value>' argument missing; see moldau server --help"],
+  ["log --files", "log needs dump or export-metadata instead of '--files'; see moldau log --help"],
+  ["cert node", "required option '--roles <list>' not specified; see moldau cert node --help"],
+  ["status x", "too many arguments. Expected 0 arguments but got 1; see moldau status --help"],
+])("moldau %s names the mistake and the help that applies", (line, message) => {
+  expect(moldau(line)).toEqual({ status: 2, stdout: "", stderr: `moldau: ${message}\n` });
+});
+
+it("names the remedy for a missing file", () => {
+  expect(moldau("topic list --command-config missing.properties")).toMatchObject({
+    status: 1,
+    stderr: expect.stringMatching(/^moldau: ENOENT.*missing\.properties'; check the path, or create the file\n$/),
+  });
 });

@@ -21,7 +21,7 @@ function wholeNumber(minimum: number, maximum: number) {
   return (text: string): number => {
     const value = Number(text);
     if (/^\d+$/.test(text) && value >= minimum && value <= maximum) return value;
-    throw new InvalidArgumentError(`expected a whole number from ${minimum} to ${maximum}.`);
+    throw new InvalidArgumentError(`Expected a whole number from ${minimum} to ${maximum}.`);
   };
 }
 
@@ -29,7 +29,9 @@ function rolesOf(text: string): RoleName[] {
   return text.split(",").map((name) => {
     const role = roleNames.find((each) => each === name.trim());
     if (role !== undefined && role !== "monitor") return role;
-    throw new InvalidArgumentError(`${name}: the roles are controller, broker, coordinator and gateway.`);
+    throw new InvalidArgumentError(
+      `There is no role ${name}. The roles are controller, broker, coordinator and gateway.`,
+    );
   });
 }
 

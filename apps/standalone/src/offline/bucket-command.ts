@@ -40,7 +40,9 @@ export async function bucketCommand([name, ...args]: readonly string[]): Promise
   if (name === undefined || name === "--help" || name === "-h") return void process.stdout.write(help);
   const isCheck = name === "verify" || name === "repair";
   if (name !== "preview" && name !== "report" && !isCheck) {
-    throw new UsageError(`moldau bucket ${name}: unknown command; use moldau bucket preview, report, verify or repair`);
+    throw new UsageError(
+      `bucket needs preview, report, verify or repair instead of '${name}'; see moldau bucket --help`,
+    );
   }
   const command = new Command(`moldau bucket ${name}`)
     .description(descriptions[name])

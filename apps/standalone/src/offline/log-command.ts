@@ -17,8 +17,5 @@ export async function logCommand(args: readonly string[]): Promise<void> {
   if (command === "dump") await dumpCommand(rest, "moldau log dump", output);
   else if (command === "export-metadata") await exportMetadataCommand(rest, { ...output, nowMs: () => Date.now() });
   else if (command === undefined || command === "--help" || command === "-h") process.stdout.write(help);
-  else
-    throw new UsageError(
-      `moldau log ${command}: unknown command; use moldau log dump or export-metadata, see moldau log --help`,
-    );
+  else throw new UsageError(`log needs dump or export-metadata instead of '${command}'; see moldau log --help`);
 }

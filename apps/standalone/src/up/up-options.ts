@@ -40,7 +40,7 @@ function wholeNumber(minimum: number, maximum: number) {
   return (text: string): number => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value < minimum || value > maximum) {
-      throw new InvalidArgumentError(`expected a whole number from ${minimum} to ${maximum}.`);
+      throw new InvalidArgumentError(`Expected a whole number from ${minimum} to ${maximum}.`);
     }
     return value;
   };
@@ -48,7 +48,7 @@ function wholeNumber(minimum: number, maximum: number) {
 
 function existingPath(text: string): string {
   const path = resolve(inHomeDirectory(text));
-  if (!existsSync(path)) throw new InvalidArgumentError("it does not exist.");
+  if (!existsSync(path)) throw new InvalidArgumentError("It does not exist.");
   return path;
 }
 

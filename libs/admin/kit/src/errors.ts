@@ -80,6 +80,11 @@ export function inProperties(message: string): string {
   return text === message ? message : `${text}, in the --command-config file or in a profile`;
 }
 
+const fileFixes = new Map([
+  ["ENOENT", "check the path, or create the file"],
+  ["EACCES", "check the permissions of the file and its folder"],
+]);
+
 /** One line for any error, with a fix where one is known. */
 export function describeError(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
@@ -98,6 +103,8 @@ export function describeError(error: unknown): string {
   if (isRegistryError(error) && error.status === 401) {
     return `${message}; put credentials and schema.registry.url in the --command-config file or in a profile`;
   }
+  const { syscall, code = "" } = error as NodeJS.ErrnoException;
+  if (syscall === "open" && fileFixes.has(code)) return `${message}; ${fileFixes.get(code)}`;
   if (!isKafkaClientError(error)) return message || error.name;
   const text = message.length > 0 ? message : kafkaErrorName(error.code);
   // Moldau's own message already explains what to do about an old cluster.

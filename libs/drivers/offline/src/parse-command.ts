@@ -15,6 +15,9 @@ export function parseCommand(command: Command, args: readonly string[], refuse: 
   } catch (error) {
     const { code, message } = error as { code?: string; message: string };
     if (code === "commander.helpDisplayed" || code === "commander.help") return false;
-    throw refuse(`${message.replace(/^error: /, "").replaceAll("\n", " ")}; see ${command.name()} --help`);
+    const problem = message.replace(/^error: |\.$/g, "").replaceAll("\n", " ");
+    const subcommand = command.commands.find((each) => each.name() === args[0]);
+    const path = subcommand ? `${command.name()} ${subcommand.name()}` : command.name();
+    throw refuse(`${problem}; see ${path} --help`);
   }
 }

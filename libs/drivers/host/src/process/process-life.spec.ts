@@ -1,8 +1,10 @@
-import { spawn } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { quietPeriod } from "@moldau/e2e-support";
+
+const FROM_SOURCES = ["--require", "tsx/cjs", "--conditions", "@moldau/source"];
 
 let directory: string;
 beforeEach(() => (directory = mkdtempSync(join(tmpdir(), "moldau-life-"))));
@@ -21,7 +23,7 @@ function run(start: string, processMs = 30_000) {
     const { log } = telemetry;
     process.on("message", (message) => log.info(message));
     runMain("test", () => runUntilStopped(telemetry, { processMs: ${processMs} }, async (life) => { ${start} }));`;
-  const child = spawn(process.execPath, ["--require", "tsx/cjs", "--conditions", "@moldau/source", "-e", script], {
+  const child = spawn(process.execPath, [...FROM_SOURCES, "-e", script], {
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
   const said = () => new Promise((resolve) => child.once("message", resolve));
@@ -33,6 +35,14 @@ function run(start: string, processMs = 30_000) {
       .map((line) => (JSON.parse(line) as { msg: string }).msg);
   return { child, file, said, ended, messages };
 }
+
+it("reports a usage error that is thrown before the first await, without a stack trace", () => {
+  const script = `
+    const { runMain, UsageError } = require(${JSON.stringify(join(__dirname, "process-life.ts"))});
+    runMain("test", () => { throw new UsageError("no such command"); });`;
+  const { status, stderr } = spawnSync(process.execPath, [...FROM_SOURCES, "-e", script], { encoding: "utf8" });
+  expect({ status, stderr }).toEqual({ status: 2, stderr: "test: no such command\n" });
+});
 
 it("reopens its log file on SIGHUP without a terminal, and survives a closed standard output", async () => {
   const { child, file, said, ended, messages } = run(`

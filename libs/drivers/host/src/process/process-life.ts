@@ -156,7 +156,8 @@ export function runMain(program: string, main: () => Promise<void>): void {
       if (error.code !== "EPIPE") throw error;
     });
   }
-  main().catch((error: unknown) => {
+  // This also catches what `main` throws before it returns a promise.
+  new Promise((resolve) => resolve(main())).catch((error: unknown) => {
     const message = error instanceof Error ? error.message : String(error);
     process.send?.({ type: "failed", message });
     writeStandard(2, `${program}: ${message}\n`);

@@ -55,7 +55,9 @@ export async function serverCommand(args: string[], options: ServerCommandOption
         strict: true,
       });
     } catch (error) {
-      throw new UsageError(`${(error as Error).message}; see ${options.program} --help`);
+      // Node's further sentences suggest passing a misspelled option as a positional argument.
+      const problem = (error as Error).message.split(/\.\s/)[0]!.replace(/^\w/, (first) => first.toLowerCase());
+      throw new UsageError(`${problem}; see ${options.program} --help`);
     }
   })();
   if (values.help) {

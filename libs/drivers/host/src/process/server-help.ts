@@ -12,12 +12,13 @@ export function serverHelp({ program, roles, defaultRoles }: ServerProgram): str
 
 Usage: ${program} --config FILE [--roles ${roles.map(({ name }) => name).join(",")}] [-o key=value]…
 
-  --config FILE   .properties or YAML file with Kafka's configuration keys
+  --config FILE   .properties or YAML file with Kafka's configuration keys; --config may be omitted before it
   --roles LIST    roles of this process; default: process.roles of the file${otherwise}
   -o key=value    one configuration key; overrides the environment (MOLDAU_…, KAFKA_…) and the file
   --strict        fail at startup on unknown or duplicate keys
   --shared-config all roles share this configuration: do not warn about keys that other roles read
-${roles.length === 4 ? processes : ""}
+${roles.length === 4 ? processes : ""}  -h, --help      print this help
+
 Examples:
   ${program} --config broker-1.properties
   ${program} --config node.yaml -o node.id=2 -o log.dirs=/var/lib/moldau

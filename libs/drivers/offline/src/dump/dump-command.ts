@@ -116,7 +116,7 @@ function bytesOption(flags: string, description: string, fallback: number): Opti
   return new Option(flags, description).default(fallback).argParser((text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value > MAX_BYTES) {
-      throw new InvalidArgumentError(`expected a whole number of bytes, at most ${MAX_BYTES}.`);
+      throw new InvalidArgumentError(`Expected a whole number of bytes, at most ${MAX_BYTES}.`);
     }
     return value;
   });

@@ -51,7 +51,10 @@ export async function storageCommand(args: readonly string[], environment: Stora
     if (flags !== undefined) format(flags, environment, say);
   } else if (command === "random-uuid") say(environment.newUuid());
   else if (command === undefined || command === "--help" || command === "-h") environment.out.write(help);
-  else throw new OfflineError(`moldau kafka-storage ${command}: unknown command; use format or random-uuid`);
+  else
+    throw new OfflineError(
+      `kafka-storage needs format or random-uuid instead of '${command}'; see moldau kafka-storage --help`,
+    );
   await Promise.resolve();
 }
 

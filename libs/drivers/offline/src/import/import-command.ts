@@ -70,7 +70,7 @@ export function parseImportArguments(args: readonly string[]): ImportArguments |
     )
     .addOption(
       new Option("--controllers <n>", "controllers of the new cluster: 1, 3 or 5").default(1).argParser((text) => {
-        if (!["1", "3", "5"].includes(text)) throw new InvalidArgumentError("a quorum has 1, 3 or 5 controllers.");
+        if (!["1", "3", "5"].includes(text)) throw new InvalidArgumentError("A quorum has 1, 3 or 5 controllers.");
         return Number(text);
       }),
     )
