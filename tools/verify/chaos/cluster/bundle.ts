@@ -9,24 +9,31 @@ export const roles = ["controller", "broker", "coordinator", "gateway"] as const
 /** Bundles the roles with `plugins`, which may plant a bug, and the clients without them. */
 export async function bundlePrograms(directory: string, plugins: readonly Plugin[]): Promise<void> {
   await bundleRoles(root, directory, plugins);
-  const bundle = bundler(root, directory);
-  await bundle(join(__dirname, "../workers/main.ts"), "client", []);
-  await bundle(join(__dirname, "../hostile/main.ts"), "hostile", []);
-  await bundle(join(__dirname, "../scaling/light-clients.ts"), "light-clients", []);
-  await bundle(join(__dirname, "../day/day-client.ts"), "day-client", []);
+  await bundle(root, directory, {
+    client: join(__dirname, "../workers/main.ts"),
+    hostile: join(__dirname, "../hostile/main.ts"),
+    "light-clients": join(__dirname, "../scaling/light-clients.ts"),
+    "day-client": join(__dirname, "../day/day-client.ts"),
+  });
 }
 
 /** Bundles the roles of the checkout `source`, which has its packages installed. */
 export async function bundleRoles(source: string, directory: string, plugins: readonly Plugin[] = []): Promise<void> {
-  const bundle = bundler(source, directory);
-  for (const role of roles) await bundle(join(source, "apps", role, "src/main.ts"), role, plugins);
+  const entries = roles.map((role) => [role, join(source, "apps", role, "src/main.ts")] as const);
+  await bundle(source, directory, Object.fromEntries(entries), plugins);
 }
 
 export async function bundleSumsApplication(directory: string): Promise<void> {
-  await bundler(root, directory)(join(__dirname, "../streams/sums-application.ts"), "sums-application", []);
+  await bundle(root, directory, { "sums-application": join(__dirname, "../streams/sums-application.ts") });
 }
 
-function bundler(source: string, directory: string) {
+/** Writes a program for each name of `entryPoints`. The programs of one call share the parsing of their sources. */
+async function bundle(
+  source: string,
+  directory: string,
+  entryPoints: Record<string, string>,
+  plugins: readonly Plugin[] = [],
+): Promise<void> {
   mkdirSync(directory, { recursive: true });
   // Third-party packages are not bundled; the programs find them through this link.
   const link = join(directory, "node_modules");
@@ -35,19 +42,19 @@ function bundler(source: string, directory: string) {
     dependencies: Record<string, string>;
     devDependencies: Record<string, string>;
   };
-  return (entry: string, name: string, plugins: readonly Plugin[]) =>
-    build({
-      absWorkingDir: source,
-      entryPoints: [entry],
-      outfile: join(directory, `${name}.cjs`),
-      bundle: true,
-      platform: "node",
-      target: "node20",
-      format: "cjs",
-      conditions: ["@moldau/source"],
-      external: Object.keys({ ...dependencies, ...devDependencies }),
-      sourcemap: "linked",
-      logLevel: "silent",
-      plugins: [...plugins],
-    });
+  await build({
+    absWorkingDir: source,
+    entryPoints,
+    outdir: directory,
+    outExtension: { ".js": ".cjs" },
+    bundle: true,
+    platform: "node",
+    target: "node20",
+    format: "cjs",
+    conditions: ["@moldau/source"],
+    external: Object.keys({ ...dependencies, ...devDependencies }),
+    sourcemap: "linked",
+    logLevel: "silent",
+    plugins: [...plugins],
+  });
 }
