@@ -2,7 +2,7 @@ import { drawPlan, profiles } from "./plan";
 import { reproduction, runSeed, type RunResult } from "./run-seed";
 import type { Fault } from "./schedule";
 
-/** A sample; .ci/run sets more, and `npm run verify -- simulate` runs any number on all cores. */
+/** A sample; .ci/full sets more, and `npm run verify -- simulate` runs any number on all cores. */
 const SEEDS = Number(process.env["SIMULATION_SEEDS"] ?? 8);
 const SEEDS_PER_PROFILE = Math.ceil(SEEDS / 8);
 const PARTS = 4;
