@@ -266,11 +266,17 @@ it("copies a compacted log again after compaction, and downloads it to an empty 
   await Promise.all([cluster.startBroker(1), cluster.startBroker(2)]);
   const compacted = { "cleanup.policy": "compact", "internal.segment.bytes": "400", "min.cleanable.dirty.ratio": "0" };
   const topicId = cluster.createTopic("t", 1, [1], { ...compacted, "moldau.remote.upload.interval.ms": "0" });
-  await cluster.produce(1, topicId, 0, 23);
+  await cluster.produce(1, topicId, 0, 22);
+  await eventually(async () =>
+    expect(await cluster.manifest(topicId)).toMatchObject({ cleanOffset: 20, endOffset: 22 }),
+  );
+  await cluster.produce(1, topicId, 22, 23);
   await eventually(async () =>
     expect(await cluster.manifest(topicId)).toMatchObject({ cleanOffset: 20, endOffset: 23 }),
   );
   await cluster.stopBroker(1);
+  // The new leader would otherwise compact the downloaded segments further, before or after the read.
+  cluster.configure("t", "min.compaction.lag.ms", "3600000");
   cluster.electUncleanly(topicId, 2);
   await eventually(async () => expect(await consume(2, topicId)).toEqual(values(17, 23)));
   await cluster.produce(2, topicId, 23, 24);
