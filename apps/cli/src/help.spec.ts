@@ -30,6 +30,13 @@ it.each([
   expect(moldau(line)).toEqual({ status: 2, stdout: "", stderr: `moldau: ${message}\n` });
 });
 
+it("does not take an option's value for the command help", () => {
+  expect(moldau("--profile help topic")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("moldau topic needs one of"),
+  });
+});
+
 it("names the remedy for a missing file", () => {
   expect(moldau("topic list --command-config missing.properties")).toMatchObject({
     status: 1,

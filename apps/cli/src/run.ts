@@ -56,8 +56,8 @@ function usageOf(error: CommanderErrorShape, program: Command, args: readonly st
   const path = pathOf(command);
   if (error.exitCode === 0) return undefined;
   if (error.code === "commander.help") {
-    const topic = args.includes("help") ? args[args.indexOf("help") + 1] : undefined;
-    if (topic !== undefined) return new CliError(`unknown command '${topic}' (see ${path} --help)`, 2);
+    const [first, topic] = command.args;
+    if (first === "help" && topic) return new CliError(`unknown command '${topic}' (see ${path} --help)`, 2);
     const names = command.commands.map((child) => child.name()).filter((name) => name !== "help");
     return new CliError(`${path} needs one of ${names.join(", ")} (see ${path} --help)`, 2);
   }
