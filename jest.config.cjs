@@ -7,7 +7,7 @@ module.exports = {
   transform: {
     "^.+\\.(ts|mjs)$|[\\\\/](fast-check|jose|hyparquet|hyparquet-writer)[\\\\/].+\\.js$": [
       "@swc/jest",
-      { jsc: { parser: { syntax: "typescript" }, target: "es2022" }, module: { type: "commonjs" } },
+      { jsc: { parser: { syntax: "typescript" }, target: "esnext" }, module: { type: "commonjs" } },
     ],
   },
   // These packages have only ES modules.

@@ -14,7 +14,7 @@ const { outputFiles } = buildSync({
   bundle: true,
   write: false,
   platform: "node",
-  target: "node20",
+  target: "node26",
   format: "iife",
   // Comments and names may change without the module having to.
   minify: true,

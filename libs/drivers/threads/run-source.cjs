@@ -27,7 +27,7 @@ if (!isCurrent()) {
     metafile: true,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     conditions: ["@moldau/source"],
     external: [...Object.keys({ ...dependencies, ...devDependencies }), "*/zstd-binary.mjs"],
   });

@@ -95,7 +95,7 @@ function ensureBuilt({ sourceMaps = false } = {}) {
       outExtension: { ".js": ".cjs" },
       bundle: true,
       platform: "node",
-      target: "node20",
+      target: "node26",
       format: "cjs",
       conditions: ["@moldau/source"],
       alias,

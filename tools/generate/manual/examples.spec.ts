@@ -42,7 +42,7 @@ it("compiles the TypeScript examples of the manual", () => {
   }
   const paths = Object.fromEntries([...entryFiles].map(([name, file]) => [name, [file]]));
   paths["moldau/sql"] = [join(root, "libs/sql/sql-server/src/user-api.ts")];
-  const lib = ["lib.es2023.d.ts", "lib.esnext.disposable.d.ts"];
+  const lib = ["lib.esnext.d.ts"];
   const options = { ...sourceOptions, noImplicitAny: false, lib, paths, types: ["node", "jest"] };
   const host = ts.createCompilerHost(options);
   host.readFile = (file) => examples.get(file) ?? ts.sys.readFile(file);

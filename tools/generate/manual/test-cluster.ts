@@ -43,7 +43,7 @@ export const testkit: Definition = ${json.replace(/\[(\s+"\w+",?)+\s+\]/g, (list
 
 /** Follows imports only from the files of public types. Following all of them would load the whole server. */
 function programOf(file: string): ts.Program {
-  const options = { ...sourceOptions, lib: ["lib.es2023.d.ts", "lib.esnext.disposable.d.ts"], types: [] };
+  const options = { ...sourceOptions, lib: ["lib.esnext.d.ts"], types: [] };
   const host = ts.createCompilerHost(options, true);
   host.resolveModuleNameLiterals = (literals, importer) =>
     literals.map((literal) =>

@@ -7,7 +7,7 @@ import { sourceOptions } from "../../generate/manual/typescript-api";
 const HELPERS = ["Without", "XOR", "SASLMechanismOptionsMap"];
 
 export function compareTypes(): string {
-  const options = { ...sourceOptions, types: ["node"], lib: ["lib.es2023.d.ts"] };
+  const options = { ...sourceOptions, types: ["node"], lib: ["lib.esnext.d.ts"] };
   const declarations = require.resolve("kafkajs/types/index.d.ts");
   const { statements } = ts.createSourceFile(
     declarations,

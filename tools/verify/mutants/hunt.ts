@@ -87,7 +87,7 @@ async function bundle(
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "cjs",
     conditions: ["@moldau/source"],
     external: Object.keys({ ...dependencies, ...devDependencies }),

@@ -110,7 +110,7 @@ async function bundleSimulation(directory: string): Promise<string> {
     outfile: bundle,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "cjs",
     conditions: ["@moldau/source"],
     external: Object.keys({ ...dependencies, ...devDependencies }),

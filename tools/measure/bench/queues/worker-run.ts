@@ -86,7 +86,7 @@ async function bundleProcess(): Promise<string> {
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     conditions: ["@moldau/source"],
     external: ["koffi", "snappy", "lz4-napi", "@node-rs/crc32", "@opentelemetry/api"],
     logLevel: "error",

@@ -26,7 +26,7 @@ export async function buildMoldau(profiles: Profiles | undefined): Promise<Libra
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     conditions: ["@moldau/source"],
     supported: { "dynamic-import": false },
     external: ["lmdb", "koffi", "snappy", "@opentelemetry/api"],

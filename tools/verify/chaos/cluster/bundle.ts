@@ -49,7 +49,7 @@ async function bundle(
     outExtension: { ".js": ".cjs" },
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     format: "cjs",
     conditions: ["@moldau/source"],
     external: Object.keys({ ...dependencies, ...devDependencies }),

@@ -39,7 +39,7 @@ async function bundle(directory: string, entry: string, name: string, alias: Rec
     outfile,
     bundle: true,
     platform: "node",
-    target: "node20",
+    target: "node26",
     conditions: ["@moldau/source"],
     external: Object.keys(dependencies),
     plugins: [directoriesInMemory],
