@@ -296,22 +296,6 @@ it("warns if an older row of another partition follows the deletion of its key",
   }
 });
 
-describe("with MOLDAU_COMPATIBILITY=0.3", () => {
-  beforeAll(() => void (process.env["MOLDAU_COMPATIBILITY"] = "0.3"));
-  afterAll(() => void delete process.env["MOLDAU_COMPATIBILITY"]);
-
-  it.each(
-    examples(`
-      SELECT coupon || buyer, coupon = 'x' FROM orders WHERE id = 4   ==> [["alan",false]]
-      SELECT id FROM orders WHERE coupon NOT IN ('x')                 ==> [[1],[3],[4]]
-      SELECT SUM(total), AVG(total) FROM orders WHERE id = 4          ==> [[0,0]]
-      SELECT 30 * 24 * 60 * 60 * 1000                                 ==> [[2592000000]]
-    `),
-  )("%s", async (text, rows) => {
-    expect(await select(text)).toEqual({ rows: JSON.parse(rows) as unknown, warning: "" });
-  });
-});
-
 describe("the watermark of a push query", () => {
   const MINUTE_MS = 60_000;
   const startMs = (Math.floor(Date.now() / MINUTE_MS) - 600) * MINUTE_MS;

@@ -54,10 +54,9 @@ async function query(
   sql: string,
   {
     output = "json",
-    env = {},
     signal = new AbortController().signal,
     ...options
-  }: Partial<QueryOptions> & { output?: OutputFormat; env?: object; signal?: AbortSignal } = {},
+  }: Partial<QueryOptions> & { output?: OutputFormat; signal?: AbortSignal } = {},
 ) {
   const printed = { text: "", notes: "" };
   const outputOf = (name: keyof typeof printed) => ({
@@ -66,7 +65,7 @@ async function query(
   });
   const session = {
     exitCode: 0,
-    terminal: { env, output: outputOf("text"), notes: outputOf("notes"), interrupted: () => signal },
+    terminal: { env: {}, output: outputOf("text"), notes: outputOf("notes"), interrupted: () => signal },
     settings: () => ({ output, timeoutMs: 10_000 }),
     target: async () => ({ bootstrap: [], properties: new Map() }),
     withAdmin: (run: (admin: unknown) => unknown) => run(adminOf(topics)),
@@ -148,11 +147,8 @@ describe("the type of a JSON field", () => {
   });
 });
 
-describe("times that release 0.4 read as text", () => {
-  const env = { MOLDAU_COMPATIBILITY: "0.4" };
-  const topicOf = (at: string) => ({ t: [JSON.stringify({ at, nested: [{ at }] })] });
-
-  it("are text with MOLDAU_COMPATIBILITY=0.4, also when they are nested", async () => {
+describe("times in unusual forms", () => {
+  it("are timestamps, also when they are nested", async () => {
     const times = {
       a: "00:30:00.123456789+01:00",
       b: "00:30+01:00",
@@ -163,16 +159,7 @@ describe("times that release 0.4 read as text", () => {
     const row = Object.fromEntries(Object.entries(times).map(([name, time]) => [name, `2026-03-02T${time}`]));
     const topics = { t: [JSON.stringify({ ...row, list: [row] })] };
     const sql = "SELECT typeof(COLUMNS('^[a-e]$')) = 'VARCHAR', typeof(list[1].a) = 'VARCHAR' AS nested FROM t";
-    expect(await rowsOf(topics, sql, { env })).toEqual([[true, true, true, true, false, true]]);
     expect(await rowsOf(topics, sql)).toEqual([Array(6).fill(false)]);
-  });
-
-  it("are named with the variable in the error that they cause", async () => {
-    const sql = "SELECT substr(t.at, 1, 10) FROM t";
-    await expect(query(topicOf("2026-03-02T00:30+01:00"), sql)).rejects.toThrow(
-      /times in at .*MOLDAU_COMPATIBILITY=0.4/,
-    );
-    await expect(query(topicOf("2026-03-02T00:30:00Z"), sql)).rejects.not.toThrow("MOLDAU_COMPATIBILITY");
   });
 });
 

@@ -13,8 +13,7 @@ import {
   usageError,
   warnOfIncidents,
 } from "@moldau/admin-kit";
-import { formerDefaultSetting, nearestName, usesFormerDefault } from "@moldau/base";
-import { formerTextsOf } from "./columns/former-texts";
+import { nearestName } from "@moldau/base";
 import { Database } from "./duckdb/database";
 import { findDuckDb } from "./duckdb/find-duckdb";
 import { fileFormatOf, printResult, writeResult } from "./duckdb/results";
@@ -33,11 +32,6 @@ interface Run {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly warn: (message: string) => void;
-  /**
-   * Receives the timestamp columns that the statement may use, and that release 0.4 read as text. A statement that was written
-   * for that release can fail on them, so its error then names the setting that restores the text.
-   */
-  readonly formerTexts: Set<string>;
 }
 
 /** Prints the result, or writes it to the file of `options.into`. An interruption sets exit status 130. */
@@ -49,7 +43,6 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
   const duckDb = findDuckDb();
   const signal = session.terminal.interrupted();
   const warnings: string[] = [];
-  const formerTexts = new Set<string>();
   const temporary = new TemporaryDirectories();
   let database: Database | undefined;
   try {
@@ -58,7 +51,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
     const draft = join(target ? temporary.create(dirname(target.path), "--into") : directory, "result");
     database = await Database.open(duckDb, { memoryMb, spillDirectory: join(directory, "spill"), signal });
     const warn = (message: string) => void warnings.push(message);
-    const statement = await defineTopics(sql, { session, options, database, directory, signal, warn, formerTexts });
+    const statement = await defineTopics(sql, { session, options, database, directory, signal, warn });
     const result = { database, sql: statement.sql, memoryMb, startProgress };
     if (target) {
       const count = await writeResult(result, draft, target.format);
@@ -67,8 +60,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
     } else await printResult(result, draft, session, signal);
   } catch (error) {
     if (signal.aborted) session.exitCode = 130;
-    else if ((error as NodeJS.ErrnoException).code !== "ENOSPC")
-      throw withCompatibilityHint(error, formerTexts, session.terminal.env);
+    else if ((error as NodeJS.ErrnoException).code !== "ENOSPC") throw error;
     else throw new CliError("the disk has no room for the decoded records; narrow the time range, or pass --temp-dir");
   } finally {
     database?.close();
@@ -79,7 +71,7 @@ export async function runQuery(session: Session, sql: string, options: QueryOpti
 
 async function defineTopics(
   sql: string,
-  { session, options, database, directory, signal, warn, formerTexts }: Run,
+  { session, options, database, directory, signal, warn }: Run,
 ): Promise<Statement> {
   return session.withAdmin(async (admin) => {
     const topics = (await admin.listTopics()).map(({ name }) => name);
@@ -101,10 +93,6 @@ async function defineTopics(
       const spans = await Promise.all(plans.map(({ topic, range }) => spansOf(topic, range, context)));
       for (const [index, plan] of plans.entries()) {
         const spool = await spoolTopic(plan, spans[index]!, join(directory, `${index}.jsonl`), context);
-        for (const { column, shape } of formerTextsOf(spool)) {
-          if (usesFormerDefault("queryTimes", session.terminal.env)) shape.kinds.add("text");
-          else if (statement.mayUse(column)) formerTexts.add(column);
-        }
         const warnOfField = (path: readonly string[], problem: string) =>
           statement.mayUse(path[0]!) ? warn(`the field ${path.join(".")} of ${plan.topic} ${problem}`) : undefined;
         await database.rows(viewOf(plan, spool, warnOfField));
@@ -119,14 +107,6 @@ async function defineTopics(
     await database.check(statement.sql);
     return statement;
   });
-}
-
-function withCompatibilityHint(error: unknown, columns: ReadonlySet<string>, env: NodeJS.ProcessEnv): unknown {
-  if (columns.size === 0 || !isCliError(error) || !/^(?:Binder|Conversion|Invalid Input) Error/.test(error.message))
-    return error;
-  return new CliError(
-    `${error.message.trimEnd()}\nthe times in ${[...columns].join(", ")} are timestamps; to read them as text, set ${formerDefaultSetting("queryTimes", env)}`,
-  );
 }
 
 /** Reports a mistyped topic before the other topics are read. */

@@ -163,17 +163,6 @@ describe("a statement without CHANGE_FORMAT", () => {
     expect(await bench.texts("EARLY")).toEqual([times[0], times[2]]);
   });
 
-  it("compares them as text with MOLDAU_COMPATIBILITY=0.4", async () => {
-    const made = "2025-03-02T00:30:00+01:00";
-    const bench = await new Bench().send({ made }, { key: null });
-    process.env["MOLDAU_COMPATIBILITY"] = "0.4";
-    await bench
-      .run("CREATE STREAM later AS SELECT made FROM t WHERE made >= '2025-03-02';")
-      .finally(() => delete process.env["MOLDAU_COMPATIBILITY"]);
-    await bench.send({ made }, { key: null });
-    expect(await bench.texts("LATER")).toEqual([made]);
-  });
-
   it("finds one time in its different texts with IN and with the join of a view", async () => {
     const times = ["2025-03-01T10:00:00.000Z", "2025-03-01T11:00+01:00", "2025-03-01T10:00:00.0000001Z"];
     const bench = await new Bench().send({ made: times[0] }, { key: null });

@@ -1,6 +1,5 @@
 // A server stops at a command whose format it does not know, also after a later command has undone it. A command in a new format
 // therefore ends the rollback of all servers of the service.
-import { usesFormerDefault } from "@moldau/base";
 import { type Command, SqlError } from "@moldau/sql";
 import type { Session } from "./session";
 
@@ -19,10 +18,6 @@ export async function checkFormatOf({ version }: Command, session: Session): Pro
       "A server of an earlier release is running, and would stop at this statement. Upgrade all servers of the service first.",
     );
   if (!(await session.allowsRollback?.(version))) return;
-  if (usesFormerDefault("laterStatements", process.env))
-    throw new SqlError(
-      "A SQL server of release 0.5 would stop at this statement after a rollback. Run moldau cluster finalize first or, with Apache Kafka, remove 0.5 from MOLDAU_COMPATIBILITY.",
-    );
   session.warn?.(
     "After this statement, the SQL servers cannot return to release 0.5, although the cluster is not finalized.",
   );

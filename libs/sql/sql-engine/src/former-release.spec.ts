@@ -57,8 +57,6 @@ function markAsFormer(bench: Workbench): Workbench {
 const commandOf = (text: string, session: Session): Promise<Command> => prepare(parseStatement(text), session);
 const beforeFinalize = { allowsRollback: async (version: number) => version >= 4 };
 
-afterEach(() => delete process.env.MOLDAU_COMPATIBILITY);
-
 describe("an expression that is valid only for plain text and numbers", () => {
   const EXPRESSIONS = [
     ["SUM(took)", "90000000", "interval columns as microseconds"],
@@ -123,14 +121,6 @@ describe.each([
 ])("%s", (expression, current, former) => {
   it("has PostgreSQL's result by default", async () => {
     expect(await inView(await captured(), expression)).toBe(current);
-  });
-
-  it("has the result of release 0.5 with the variable, and its format", async () => {
-    process.env.MOLDAU_COMPATIBILITY = "0.5";
-    const bench = await captured();
-    const session = { ...bench.session, ...beforeFinalize };
-    expect((await commandOf(`CREATE VIEW w AS SELECT ${expression} FROM t;`, session)).version).toBe(3);
-    expect(await inView(bench, expression)).toBe(former);
   });
 
   it("has that result for a table of release 0.5, also after a migration", async () => {
@@ -213,7 +203,7 @@ describe("the format of a view", () => {
   });
 
   it.each(["CREATE VIEW w AS SELECT name FROM items LIMIT 1;", "DROP TABLE items CASCADE;"])(
-    "ends a rollback with a warning, and not with the variable: %s",
+    "ends a rollback with a warning: %s",
     async (text) => {
       const bench = await shop("CREATE VIEW v AS SELECT price FROM items;");
       const session = { ...bench.session, ...beforeFinalize };
@@ -221,8 +211,6 @@ describe("the format of a view", () => {
       expect(bench.warnings).toEqual([]);
       await commandOf(text, session);
       expect(bench.warnings).toEqual([expect.stringContaining("cannot return to release 0.5")]);
-      process.env.MOLDAU_COMPATIBILITY = "0.5";
-      await expect(commandOf(text, session)).rejects.toThrow("Run moldau cluster finalize first");
       expect((await commandOf(text, bench.session)).version).toBe(4);
     },
   );

@@ -1,7 +1,6 @@
 // Lets a query read a topic that no statement has declared. The topic becomes a read-only stream, whose columns are inferred
 // from its registered schemas or, without those, from a sample of its JSON records.
 import { isUtf8 } from "node:buffer";
-import { usesFormerDefault } from "@moldau/base";
 import { parseExactly, typeOfSamples } from "@moldau/row-formats";
 import { containsType, type FormatName, formatTraits, Types, ValueError } from "@moldau/rows";
 import {
@@ -135,8 +134,7 @@ function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
     );
   }
   const objects = parsed.filter((json) => json instanceof Map);
-  const findsTimes = !usesFormerDefault("inferredTimes", process.env);
-  const type = typeOfSamples(2 * objects.length >= parsed.length ? objects : parsed, { findsTimes });
+  const type = typeOfSamples(2 * objects.length >= parsed.length ? objects : parsed);
   const unwrapped = type.kind !== "STRUCT" || type.fields.length === 0;
   const fields = unwrapped ? [{ name: "ROWVAL", type }] : type.fields;
   return {

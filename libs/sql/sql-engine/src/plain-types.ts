@@ -1,7 +1,6 @@
 // Release 0.5 read a captured uuid, json, citext, inet or timetz as text, and an interval as a number. A column's "meaning" is such a
 // database type, and a "plain" type is one without it. A statement that is valid only with plain types gets them, with a warning.
 // A persistent query stores its sources with the types that it has used, so every release plans it in the same way.
-import { usesFormerDefault } from "@moldau/base";
 import type { DatabaseMeaning } from "@moldau/rows";
 import { MeaningError, type Source, SqlError, withoutMeanings } from "@moldau/sql";
 import type { Session } from "./session";
@@ -18,10 +17,10 @@ export const COLUMN_MEANINGS = Object.keys(PLAIN_READINGS) as readonly (keyof ty
 
 /**
  * Returns the source without the meanings that the session's statement ignores. All meanings are removed from a table that
- * release 0.5 has declared, and when the operator has restored that release's default (`capturedTypes`).
+ * release 0.5 has declared.
  */
 export function withPlainTypes(source: Source, { plainMeanings = [] }: Pick<Session, "plainMeanings">): Source {
-  const isFormer = (source.hasFormerMeanings && !source.view) || usesFormerDefault("capturedTypes", process.env);
+  const isFormer = source.hasFormerMeanings && !source.view;
   const meanings = isFormer ? COLUMN_MEANINGS : plainMeanings;
   if (meanings.length === 0) return source;
   const columns = source.columns.map((column) => ({ ...column, type: withoutMeanings(column.type, meanings) }));

@@ -1,7 +1,6 @@
 // Chooses the semantics of a new view. It gets the current semantics, unless it is valid, or can be stored, only with those of an
 // earlier release. "Former meanings" are the text formats and time zones of release 0.5. "Extended forms" are the constructs that
 // release 0.6 lacks or evaluates differently.
-import { usesFormerDefault } from "@moldau/base";
 import { MeaningError, planView, type Source, SqlError, type StatementOf, type ViewPlan } from "@moldau/sql";
 import { keepsEarlierFormat } from "./command-formats";
 import { contextOfView, type Session } from "./session";
@@ -68,8 +67,7 @@ function planWithMeanings(
     hasFormerMeanings,
     isExtended,
   });
-  if (usesFormerDefault("standardTexts", process.env) || sources.some((source) => source.hasFormerMeanings))
-    return planned(true);
+  if (sources.some((source) => source.hasFormerMeanings)) return planned(true);
   try {
     return planned(false);
   } catch (error) {

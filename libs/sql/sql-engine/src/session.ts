@@ -2,7 +2,6 @@
 // file also builds its context from a session: the clock, random numbers, serdes, and the flags that select the semantics of
 // expressions.
 import { createHash, randomUUID } from "node:crypto";
-import { usesFormerDefault } from "@moldau/base";
 import type { DatabaseMeaning, DataType } from "@moldau/rows";
 import type {
   Catalog,
@@ -101,10 +100,6 @@ export function planContext(
       isStandard: dialect === "standard",
       isStrict: dialect === "standard",
       hasFormerMeanings,
-      // An operator can restore two earlier defaults: the casts to text of release 0.5, and ksqlDB's handling of NULL in pull
-      // queries.
-      hasFormerTexts: usesFormerDefault("standardTexts", process.env),
-      keepsKsqlNulls: dialect !== "standard" && usesFormerDefault("nullInPullQueries", process.env),
       properties: new Map(Object.entries(properties)),
       warn,
       // `isKept` tells the processing log that the record was not skipped.

@@ -1,5 +1,3 @@
-import { usesFormerDefault } from "@moldau/base";
-
 type Properties = Readonly<Record<string, string>>;
 
 export interface Limits {
@@ -64,15 +62,14 @@ export function querySettingsOf(properties: Properties = {}): QuerySettings {
   const cacheBytes = properties["cache.max.bytes.buffering"];
   const start = properties["auto.offset.reset"] as QuerySettings["start"];
   const usesWatermarks = properties["moldau.stream.time"] !== "java";
-  // With Java's stream time, or with the earlier default restored, no timestamp is too far in the future.
-  const trustsClocks = !usesWatermarks || usesFormerDefault("futureTimestamps", process.env);
-  const futureMs = properties["moldau.future.max.ms"] ?? (trustsClocks ? Infinity : undefined);
+  // With Java's stream time, no timestamp is too far in the future.
+  const futureMs = properties["moldau.future.max.ms"] ?? (usesWatermarks ? undefined : Infinity);
   return {
     usesWatermarks,
     futureMsMax: futureMs === undefined ? undefined : Number(futureMs),
     waitsForClock: properties["moldau.wait.for.clock"] === "true",
     closeWindowsAfterIdleMs: Number(properties["moldau.close.windows.after.idle.ms"]) || undefined,
-    start: start ?? (usesFormerDefault("pushQueryStart", process.env) ? "latest" : undefined),
+    start,
     cacheBytesMax: cacheBytes === undefined ? undefined : Number(cacheBytes),
     idleMs: Number(properties["moldau.upstream.idle.ms"] ?? 1000),
     allowsTableScan: isEnabled("table.scan"),

@@ -1,7 +1,7 @@
 // Validates options, which may come from plain JavaScript, and fills in the defaults.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { topicNameProblem, usesFormerDefault } from "@moldau/base";
+import { topicNameProblem } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type {
   CutSource,
@@ -150,9 +150,7 @@ function completeTopologyOptions(options: TopologyOptions): TopologyOptions {
     throw invalid('closeWindowsAfterIdleMs needs watermarks, so it cannot be used with streamTime "java"');
   // A task in lockstep must read each input up to a given offset, so it must not wait for other inputs. The value -1 turns
   // that off.
-  if (options.inLockstep) options = { ...options, taskIdleMsMax: -1 };
-  // An environment variable can restore the earlier default, under which no timestamp is too far in the future.
-  return usesFormerDefault("futureTimestamps", process.env) ? { futureMsMax: Infinity, ...options } : options;
+  return options.inLockstep ? { ...options, taskIdleMsMax: -1 } : options;
 }
 
 export function readStreamsOptions(given: KafkaStreamsOptions): {

@@ -8,18 +8,8 @@ import { isoPartsOf } from "@moldau/rows";
  * - `distant`: it is outside the years 1678 to 2261, which DuckDB's type for nanoseconds covers.
  * - `offset`: its zone is not Z.
  * - `java`: it has no seconds, or a zone name in brackets, as java.time prints it.
- * - `formerly-text`: release 0.4 read it as text, which MOLDAU_COMPATIBILITY can restore for queries that depend on that.
  */
-export type TimeKind =
-  | "date"
-  | "time"
-  | "local"
-  | "instant"
-  | "nanos"
-  | "distant"
-  | "offset"
-  | "java"
-  | "formerly-text";
+export type TimeKind = "date" | "time" | "local" | "instant" | "nanos" | "distant" | "offset" | "java";
 
 const TIME = /^(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6}0{0,3})?$/;
 
@@ -34,8 +24,6 @@ export function timeKindsOf(text: string): readonly TimeKind[] | undefined {
   if (Number(fraction.slice(6)) !== 0) kinds.push("nanos");
   if (zone !== undefined && zone !== "Z") kinds.push("offset");
   if ((hasTime && !hasSeconds) || zone?.endsWith("]")) kinds.push("java");
-  const hasUnusualOffset = kinds.includes("offset") && (kinds.includes("nanos") || !zone!.includes(":"));
-  if (kinds.includes("java") || hasUnusualOffset) kinds.push("formerly-text");
   return kinds;
 }
 

@@ -8,7 +8,7 @@ const FIELDS_MAX = 500;
 const LONG_INTEGER_DIGITS = 38;
 
 /** The narrowest type that reads all samples. Where they disagree, or are all null, it is STRING, which reads any JSON. */
-export function typeOfSamples(samples: readonly Json[], options = { findsTimes: true }): DataType {
+export function typeOfSamples(samples: readonly Json[]): DataType {
   const present = samples.filter((sample) => sample !== null);
   if (present.length === 0) return Types.STRING;
   if (present.every((sample) => typeof sample === "boolean")) return Types.BOOLEAN;
@@ -18,15 +18,9 @@ export function typeOfSamples(samples: readonly Json[], options = { findsTimes: 
     const digits = present.reduce((most, { text }) => Math.max(most, text.length), LONG_INTEGER_DIGITS);
     return digits <= DECIMAL_DIGITS_MAX ? Types.decimal(digits, 0) : Types.DOUBLE;
   }
-  if (options.findsTimes && present.every((sample) => typeof sample === "string" && isoPartsOf(sample)?.hasTime))
+  if (present.every((sample) => typeof sample === "string" && isoPartsOf(sample)?.hasTime))
     return { kind: "STRING", holdsTimes: true };
-  if (present.every(isArray))
-    return Types.array(
-      typeOfSamples(
-        present.flatMap((sample) => sample),
-        options,
-      ),
-    );
+  if (present.every(isArray)) return Types.array(typeOfSamples(present.flatMap((sample) => sample)));
   if (!present.every(isObject)) return Types.STRING;
   const members = new Map<string, Json[]>();
   for (const [name, value] of present.flatMap((sample) => [...sample])) {
@@ -34,8 +28,8 @@ export function typeOfSamples(samples: readonly Json[], options = { findsTimes: 
     if (values) values.push(value);
     else members.set(name, [value]);
   }
-  if (members.size > FIELDS_MAX) return Types.map(Types.STRING, typeOfSamples([...members.values()].flat(), options));
-  return Types.struct(Array.from(members, ([name, values]) => ({ name, type: typeOfSamples(values, options) })));
+  if (members.size > FIELDS_MAX) return Types.map(Types.STRING, typeOfSamples([...members.values()].flat()));
+  return Types.struct(Array.from(members, ([name, values]) => ({ name, type: typeOfSamples(values) })));
 }
 
 /** DOUBLE, unless that would round a number that a DECIMAL keeps. */

@@ -1,5 +1,4 @@
 // Which formats of commands the service can store without stopping a server of an earlier release.
-import { usesFormerDefault } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { COMMAND_VERSION } from "@moldau/sql";
 import type { CommandStore } from "./command-store";
@@ -25,9 +24,7 @@ export function formatLimitsOf(
       const feature = FINALIZING_FEATURES[version];
       if (feature === undefined || store.state.highestVersion >= version) return false;
       const { supported, finalized } = await store.admin.describeFeatures();
-      // Apache Kafka does not know when an upgrade of the servers has ended, so MOLDAU_COMPATIBILITY decides.
-      if (!supported.some(({ name }) => name.startsWith("moldau.")))
-        return usesFormerDefault("laterStatements", process.env);
+      if (!supported.some(({ name }) => name.startsWith("moldau."))) return false;
       return !finalized.some(({ name, max }) => name === feature && max > 0);
     },
   };

@@ -3,7 +3,7 @@
 // follows PostgreSQL.
 
 import { type DataType, isoPartsOf, isReal, parseTimestamp, Types, type Value } from "@moldau/rows";
-import { hasStandardNulls, rememberLast } from "../functions/definition";
+import { rememberLast } from "../functions/definition";
 import { type ComparisonOperator, type Expression, type ExpressionOf, type Span, SqlError } from "../syntax";
 import { comparableType, typeName } from "../values/common-type";
 import { compareValues, identityOf, isContainer, isPrimitive, valuesEqual } from "../values/compare";
@@ -42,7 +42,7 @@ function testOf(operator: Operator, type: DataType, { scope: { environment } }: 
 
 /** The result of a comparison with NULL. */
 function unknownOf({ scope }: Context): null | false {
-  return hasStandardNulls(scope.environment) ? null : false;
+  return scope.environment.isStandard ? null : false;
 }
 
 /** Compiles what `other` is compared with. The BIGINT time columns can be compared with times and with ISO 8601 strings. */

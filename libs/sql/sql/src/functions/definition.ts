@@ -22,8 +22,6 @@ export interface Environment {
   readonly isStandard?: boolean;
   /** Set only in the standard dialect, which also has PostgreSQL's casts, order, quotients and functions. */
   readonly isStrict?: boolean;
-  /** With `isStandard`, comparisons, `||` and aggregates of too few values still never return NULL, as in release 0.3. */
-  readonly keepsKsqlNulls?: boolean;
   /** With `isStrict`, time zones, quoted aliases and some texts are as in release 0.5, because stored rows depend on them. */
   readonly hasFormerMeanings?: boolean;
   /** With `hasFormerMeanings`, those texts also apply in a query that ends. */
@@ -44,11 +42,6 @@ export interface Environment {
   readonly warn?: ((message: string) => void) | undefined;
   /** Writes to the processing log that a result has wrapped around, or has been cut. */
   readonly report?: ((message: string, details?: { kind?: "cut"; isInexact?: boolean }) => void) | undefined;
-}
-
-/** Whether an unknown result is NULL. In ksqlDB, it is false, 0 or the other operand. */
-export function hasStandardNulls({ isStandard = false, keepsKsqlNulls = false }: Environment): boolean {
-  return isStandard && !keepsKsqlNulls;
 }
 
 /** Whether subqueries pass their order on, and functions can return sets. A query that ends is not stored, so it always has these forms. */

@@ -1,5 +1,4 @@
 import type { Source } from "../catalog";
-import { hasStandardNulls } from "../functions/definition";
 import type { QueryContext } from "../planner/context";
 import { type Expression, type Query, standardForm } from "../syntax";
 
@@ -11,15 +10,14 @@ export function pullContext<Context extends QueryContext>(context: Context, sour
   const { environment } = context;
   const dialect = sources.some(({ view, changeFormat }) => view ?? changeFormat) && {
     isStrict: true,
-    keepsKsqlNulls: false,
-    hasFormerTexts: environment.hasFormerTexts || sources.some(({ hasFormerMeanings }) => hasFormerMeanings),
+    hasFormerTexts: sources.some(({ hasFormerMeanings }) => hasFormerMeanings),
   };
   return { ...context, environment: { ...environment, ...dialect, isStandard: true, startMs: environment.now() } };
 }
 
 /** Gives operators their standard meaning, if the context has that. The result can be formatted for another server. */
 export function withStandardOperators(query: Query, { environment }: QueryContext): Query {
-  if (!hasStandardNulls(environment)) return query;
+  if (!environment.isStandard) return query;
   const standard = (written: Expression) => standardForm(written, environment.isStrict === true);
   const { select, where, groupBy, having, orderBy } = query;
   return {

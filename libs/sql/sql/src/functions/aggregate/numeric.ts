@@ -4,7 +4,7 @@
 
 import { type DataType, Types, type Value } from "@moldau/rows";
 import { orderOf } from "../../values/order";
-import { aggregate, type Aggregator, bound, type CallSite, hasStandardNulls, type Variant } from "../definition";
+import { aggregate, type Aggregator, bound, type CallSite, type Variant } from "../definition";
 import { DEPARTURES } from "../departures";
 import { exactCorrelation, exactSpread, exactSum } from "./exact-doubles";
 
@@ -45,7 +45,7 @@ const mean: Aggregator<Mean> = {
 
 /** Where standard SQL returns NULL for too few values, ksqlDB returns `fallback`. */
 function orElse(aggregator: Aggregator, fallback: number, { environment }: CallSite, warning: string): Aggregator {
-  if (hasStandardNulls(environment)) return aggregator;
+  if (environment.isStandard) return aggregator;
   if (!environment.isStandard) environment.warn?.(warning);
   const withFallback = (inner: Aggregator): Aggregator => ({
     ...inner,

@@ -17,15 +17,7 @@ import { asDecimal, QUOTIENT_PLACES } from "../../values/common-type";
 import { converterOf } from "../../values/convert";
 import type { List } from "../../values/compare";
 import { overflowHandler } from "../../values/integers";
-import {
-  aggregate,
-  type AggregateFunction,
-  type Aggregator,
-  bound,
-  type CallSite,
-  hasStandardNulls,
-  type Variant,
-} from "../definition";
+import { aggregate, type AggregateFunction, type Aggregator, bound, type CallSite, type Variant } from "../definition";
 import { DEPARTURES } from "../departures";
 import { exactSum } from "./exact-doubles";
 
@@ -98,7 +90,7 @@ function counted(sum: Aggregator): Aggregator<Counted> {
 /** In standard SQL, the sum of no values is NULL. */
 function sumOf(site: CallSite): Aggregator {
   const sum = sumFromZero(site);
-  if (!hasStandardNulls(site.environment)) return sum;
+  if (!site.environment.isStandard) return sum;
   const plus = (total: Value, value: Value) => (value === null ? total : sum.merge(total ?? sum.initial, value));
   return {
     stateType: sum.stateType,
