@@ -55,8 +55,11 @@ export const suites = {
     "test-cluster": suite("test-cluster", "the guide's tests with moldau test-cluster (Python, Go, JDK)"),
     deploy: suite("deploy-test", "the chart, the image, compose.yaml and the systemd units"),
     docker: suite("docker", "the images under a real engine: Compose files, Testcontainers, separate roles"),
-    releases: suite("releases", "the interfaces and results of each release against this checkout"),
-    upgrade: program("verify/releases/upgrade.ts", "a rolling upgrade and rollback from each release, under load"),
+    releases: suite("releases", "the last release's programs and live data against this checkout"),
+    upgrade: {
+      run: ["tools/verify/chaos/run.mjs", "--upgrade"],
+      about: "a rolling upgrade from the last release and a rollback, under load",
+    },
     "how-to": suite("how-to", "the commands of docs/how-to against real processes"),
     apply: suite("apply", "moldau apply, diff and export against a secured cluster and Apache Kafka"),
     backup: suite("backup-test", "backup and restore, also killed halfway (MinIO)"),

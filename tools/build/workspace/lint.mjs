@@ -6,7 +6,7 @@ import { packages, root } from "./packages.mjs";
 
 await ensureInstalled();
 const { require: requireSource } = await import("tsx/cjs/api");
-const { hasCommit, releases } = requireSource("../../verify/releases/releases.ts", import.meta.url);
+const { lacksRelease, LAST_RELEASE } = requireSource("../../verify/releases/releases.ts", import.meta.url);
 const bin = (name) => join(root, "node_modules/.bin", name);
 const cores = packages.filter(([, { pure }]) => pure).map(([path]) => path);
 const steps = [
@@ -35,14 +35,11 @@ const steps = [
   ],
   ["gRPC contracts: lint", bin("buf"), ["lint"], { cwd: join(root, "proto") }],
 ];
-for (const release of releases) {
-  if (!hasCommit(release)) {
-    console.log(`SKIPPED gRPC contracts of ${release}: this clone has no such commit; run git fetch --unshallow`);
-    continue;
-  }
-  const input = execFileSync("git", ["archive", `${release}:proto`], { cwd: root });
+if (lacksRelease()) console.log(`SKIPPED gRPC contracts of the last release: ${lacksRelease()}`);
+else {
+  const input = execFileSync("git", ["archive", `${LAST_RELEASE}:proto`], { cwd: root });
   steps.push([
-    `gRPC contracts: compatible with release ${release}`,
+    `gRPC contracts: compatible with release ${LAST_RELEASE}`,
     bin("buf"),
     ["breaking", "proto", "--against=-#format=tar"],
     { input, stdio: ["pipe", "inherit", "inherit"] },

@@ -1,8 +1,8 @@
 // npm run bench -- against: this checkout beside a release or another checkout. Prints figures, asserts nothing.
 import { rmSync } from "node:fs";
 import { parseArgs } from "node:util";
-import { releases } from "../../verify/releases/releases";
-import { dir, type Part, placesFrom, runParts, say } from "./parts";
+import { LAST_RELEASE } from "../../verify/releases/releases";
+import { type Part, placesFrom, runParts, say } from "./parts";
 import { amountsOf } from "./plan";
 import { kinds, systemName } from "./systems/catalog";
 import { Moldau, moldauProgram } from "./systems/moldau";
@@ -48,7 +48,7 @@ const { values, positionals } = parseArgs({
   },
 });
 
-const reference = positionals[0] ?? releases.at(-1)!;
+const reference = positionals[0] ?? LAST_RELEASE;
 const amounts = values.smoke ? amountsOf.smoke : amountsOf.table;
 const trials = new Trials({ amounts, rounds: values.smoke ? 1 : Number(values.rounds), say });
 const starts = values.smoke ? 1 : Number(values.starts);
@@ -84,7 +84,7 @@ function part(title: string, kind: "one" | "ports" | "self", run: Run, cpu = "cp
     async measure() {
       const [ours, theirs]: [Series, Series] = [[], []];
       const own = { name: "this", program: moldauProgram, series: ours };
-      const other = { name: "reference", program: programOf(reference, dir, say), series: theirs };
+      const other = { name: "reference", program: programOf(reference), series: theirs };
       for (let start = 0; start < starts; start++) {
         await (start % 2 === 0 ? measureStart(own, other) : measureStart(other, own));
       }

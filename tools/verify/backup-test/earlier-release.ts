@@ -1,21 +1,17 @@
-// A backup that an earlier release wrote is verified, continued and restored by this checkout, and the other way round.
-import { join } from "node:path";
+// A backup that the last release wrote is verified, continued and restored by this checkout, and the other way round.
 import { createAdmin, createProducer } from "@moldau/client";
-import { hasCommit, releaseTree } from "../releases/releases";
+import { lacksRelease, releaseTree } from "../releases/releases";
 import { commandFor } from "./command";
 
-/** The first release with backups. */
-const RELEASE = "43dd64d";
 const TOPICS = ["Mixed.Case", "mixed.case"];
 
 export async function testEarlierRelease(
-  directory: string,
   env: Record<string, string>,
   bootstrap: readonly string[],
   locations: readonly string[],
 ): Promise<void> {
-  if (!hasCommit(RELEASE)) return console.log(`SKIPPED backups of release ${RELEASE}: this clone has no such commit`);
-  const earlier = commandFor(env, bootstrap, releaseTree(RELEASE, join(directory, "releases")).directory);
+  if (lacksRelease()) return console.log(`SKIPPED backups of the last release: ${lacksRelease()}`);
+  const earlier = commandFor(env, bootstrap, releaseTree().directory);
   const current = commandFor(env, bootstrap);
   await using admin = createAdmin({ bootstrap });
   await using producer = createProducer({ bootstrap });
@@ -32,5 +28,5 @@ export async function testEarlierRelease(
     await current(`restore ${at} --prefix current${index}.`, { prints: /restored and verified.*4 records/ });
     await earlier(`restore ${at} --prefix earlier${index}.`, { prints: /restored and verified.*4 records/ });
   }
-  console.log(`backups of release ${RELEASE} are compatible`);
+  console.log("backups of the last release are compatible");
 }

@@ -93,9 +93,9 @@ describeUnless(!hasS3Server() && "minio not found; conda-forge has it as minio-s
     return expected;
   });
 
-  test("an earlier release's backups open", async () => {
+  test("the last release's backups open", async () => {
     const locations = [`s3://${BUCKET}/earlier`, ...(isBrief ? [] : [join(directory, "earlier")])];
-    await testEarlierRelease(directory, env, source.bootstrap, locations);
+    await testEarlierRelease(env, source.bootstrap, locations);
   });
 
   describeUnless(isBrief ? "--brief" : prepareReference(console.log))(`Apache Kafka ${referenceVersion}`, () => {

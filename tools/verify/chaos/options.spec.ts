@@ -1,3 +1,4 @@
+import { LAST_RELEASE } from "../releases/releases";
 import { faultClasses, parseOptions, UsageError } from "./options";
 
 const parse = (...args: string[]) => parseOptions(args, 1_700_000_000_000);
@@ -10,8 +11,8 @@ it("takes one class alone, and a seed", () => {
   expect(parse("--faults", "power-cut", "--seed", "42")).toMatchObject({ faults: ["power-cut"], seed: 42 });
 });
 
-it("upgrades from the first release by default", () => {
-  expect(parse("--upgrade", "--brief")).toMatchObject({ upgradeFrom: "211cb3f", brief: true });
+it("upgrades from the last release by default", () => {
+  expect(parse("--upgrade", "--brief")).toMatchObject({ upgradeFrom: LAST_RELEASE, brief: true });
   expect(parse("--upgrade", "--from", "HEAD~3")).toMatchObject({ upgradeFrom: "HEAD~3", brief: false });
   expect(parse()).toMatchObject({ upgradeFrom: undefined });
 });

@@ -1,5 +1,6 @@
 // Command line of `npm run verify -- chaos`.
 import { parseArgs } from "node:util";
+import { LAST_RELEASE } from "../releases/releases";
 
 /** Kinds of faults, in the order of the tables. */
 export const faultClasses = [
@@ -44,9 +45,7 @@ export interface ChaosOptions {
   stops: number | undefined;
   /** Commit whose programs the cluster starts with; undefined: no upgrade. */
   upgradeFrom: string | undefined;
-  /** End an upgrade by replacing all processes and raising the feature levels. */
-  finalize: boolean;
-  /** Upgrade one process of each role and a second broker, and take only one broker back. */
+  /** After the upgrade, take only one broker back. */
   brief: boolean;
   /** Number of light clients while gateways come and go; undefined: no such run. */
   clients: number | undefined;
@@ -66,8 +65,6 @@ export interface ChaosOptions {
   overrides: readonly string[];
   cleanOnly: boolean;
 }
-
-export const firstRelease = "211cb3f";
 
 /** An invalid argument; printed as one line, with exit status 2. */
 export class UsageError extends Error {
@@ -90,11 +87,10 @@ clients in other processes use it, and checks the recorded history of these clie
   --durability MODE    os (default; one storage node at a time loses power) or fsync (several or all may lose it at once)
   --failover N         instead of faults: kill -9 a partition's leader N times; measure the time to the next acknowledged write
   --stops N            instead of faults: stop each process cleanly N times; measure the slowest send, poll and commit
-  --upgrade            instead of faults: start the cluster from an older release, replace process after process by this
-                       checkout's, and then each by the older one again
-  --from COMMIT        with --upgrade: the older release (default ${firstRelease}; npm run verify -- upgrade runs from each release)
-  --brief              with --upgrade: one process of each role and a second broker; only one broker goes back
-  --finalize           with --brief: then replace the rest, finalize, and try share groups; a full upgrade does
+  --upgrade            instead of faults: start the cluster from the last release, replace process after process by this
+                       checkout's, finalize, take each process back, and replace it again
+  --from COMMIT        with --upgrade: start from this later commit instead of ${LAST_RELEASE}
+  --brief              with --upgrade: after the upgrade, only one broker goes back
   --clients N          instead of faults: N light clients, first with two gateways, then with four, then with two again
   --day                instead of faults: ordinary trouble for programs with this repository's client, for --minutes (10 is a day):
                        brokers restart and freeze, a topic grows, handlers are slow or fail, members come and go
@@ -154,7 +150,6 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
     rate: positive("--rate", values.rate),
     failover: values.failover === undefined ? undefined : whole("--failover", values.failover, 1),
     stops: values.stops === undefined ? undefined : whole("--stops", values.stops, 1),
-    finalize: values.finalize ?? !values.brief,
     upgradeFrom: values.upgrade ? values.from : undefined,
     brief: values.brief,
     clients: values.clients === undefined ? undefined : whole("--clients", values.clients, 1),
@@ -187,9 +182,8 @@ function parse(args: readonly string[]) {
         durability: { type: "string", default: "os" },
         failover: { type: "string" },
         stops: { type: "string" },
-        finalize: { type: "boolean" },
         upgrade: { type: "boolean", default: false },
-        from: { type: "string", default: firstRelease },
+        from: { type: "string", default: LAST_RELEASE },
         brief: { type: "boolean", default: false },
         clients: { type: "string" },
         day: { type: "boolean", default: false },

@@ -3,16 +3,13 @@ import { join } from "node:path";
 import { defaultTimeoutMs } from "@moldau/e2e-support";
 import { withinOrThrow } from "@moldau/timers";
 import { has, monotonicMs, sh } from "../chaos/cluster/machine";
-import { releases } from "../releases/releases";
+import { LAST_RELEASE } from "../releases/releases";
 
 export const root = join(__dirname, "../../..");
 
-/** The release from which the part `kubelets` upgrades. */
-export const PREVIOUS = releases.at(-1)!;
-
-/** Extracts the chart of a release below `directory`. */
-export async function chartOf({ commit, directory }: { commit: string; directory: string }): Promise<string> {
-  await sh("sh", "-c", `git -C "$0" archive ${commit} deploy/helm | tar -x -C "$1"`, root, directory);
+/** Extracts the chart of the last release below `directory`. */
+export async function chartOf(directory: string): Promise<string> {
+  await sh("sh", "-c", `git -C "$0" archive ${LAST_RELEASE} deploy/helm | tar -x -C "$1"`, root, directory);
   return join(directory, "deploy/helm/moldau");
 }
 

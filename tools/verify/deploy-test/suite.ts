@@ -4,9 +4,9 @@ import { join, resolve } from "node:path";
 import { Argument, Command } from "commander";
 import { describeUnless, temporaryFolder } from "../../support/suites";
 import { namespacesRefused } from "../chaos/faults/network";
-import { hasCommit } from "../releases/releases";
+import { lacksRelease, releaseTree } from "../releases/releases";
 import { checkChart } from "./chart/check-chart";
-import { missing, PREVIOUS } from "./check";
+import { missing } from "./check";
 import { buildImage, type Image, imageArchives } from "./containers/build-image";
 import { createCgroups } from "./kubelets/cgroups";
 import { inSandbox, type Task } from "./sandbox/sandbox";
@@ -58,8 +58,8 @@ let probe: Promise<string | undefined> | undefined;
 async function run(part: Task["part"]): Promise<void> {
   const refusal = await (probe ??= namespacesRefused());
   if (refusal !== undefined) return console.log(`SKIPPED ${part}: ${refusal}`);
-  if (part === "kubelets" && !hasCommit(PREVIOUS))
-    return console.log(`SKIPPED ${part}: this clone lacks commit ${PREVIOUS}`);
+  if ((part === "kubelets" || part === "operator") && lacksRelease())
+    return console.log(`SKIPPED ${part}: ${lacksRelease()}`);
   const cgroups = part === "kubelets" ? createCgroups(part) : undefined;
   if (typeof cgroups === "string") return console.log(`SKIPPED ${part}: ${cgroups}`);
   const task = {
@@ -67,6 +67,7 @@ async function run(part: Task["part"]): Promise<void> {
     brief,
     step,
     directory: join(work, part),
+    ...(part === "operator" && { previous: releaseTree().directory }),
     image: await (image ??= buildImage(join(work, "build"))),
   };
   await inSandbox({ ...task, machines: cgroups && { cgroups, archives: await imageArchives(join(work, "build")) } });

@@ -18,7 +18,6 @@ const PATH = [process.env.PATH, findPostgres()].join(delimiter);
 export interface Reader {
   readonly cwd: string;
   readonly launcher: string;
-  readonly env?: Record<string, string> | undefined;
   /** Whether a command may print warnings that the page does not show. */
   readonly allowsWarnings?: boolean;
 }
@@ -43,7 +42,7 @@ export function hasPsql(): boolean {
 /** @throws at the first command that fails, or that does not print what the page shows */
 export async function followTutorial(page: string, reader: Reader, postgres?: PostgresServer): Promise<void> {
   const [text] = page.split("## Use it in your project");
-  const shell = { ...reader, env: { PATH, HOME: reader.cwd, ...reader.env, ...(postgres && variablesOf(postgres)) } };
+  const shell = { ...reader, env: { PATH, HOME: reader.cwd, ...(postgres && variablesOf(postgres)) } };
   const running: Program[] = [];
   const stopAll = () => Promise.all(running.splice(0).map((program) => program.stop()));
   let cluster: LocalCluster | undefined;

@@ -1,20 +1,21 @@
 // The programs that pages need besides this checkout's.
-import { writeFileSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { mirrorMakerClassPath, prepareMirrorMaker } from "../../support/apache-kafka/mirror-maker";
 import { prepareReference } from "../../support/apache-kafka/reference.mjs";
 import { bundleOf } from "../../support/cluster";
-import { hasCommit, releases, releaseTree } from "../releases/releases";
+import { lacksRelease, releaseTree } from "../releases/releases";
 
 /** This machine lacks something that a page needs. */
 export class Skipped extends Error {}
 
-/** Builds the server of the first release, with this checkout's third-party packages. Returns its path, relative to `directory`. */
-export function buildFirstRelease(directory: string): string {
-  const commit = releases[0]!;
-  if (!hasCommit(commit)) throw new Skipped(`this clone lacks commit ${commit}`);
-  const tree = releaseTree(commit, join(directory, "releases"));
-  return relative(directory, bundleOf("standalone", tree.directory));
+/** Links the last release into `directory`. Returns the path of its server, relative to that directory. */
+export function linkLastRelease(directory: string): string {
+  const reason = lacksRelease();
+  if (reason) throw new Skipped(reason);
+  const link = join(directory, "release");
+  symlinkSync(releaseTree().directory, link);
+  return relative(directory, bundleOf("standalone", link));
 }
 
 /** Gets Apache Kafka and its MirrorMaker 2 from Maven Central, and writes the start script into `bin`. */

@@ -3,7 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ReferenceCluster } from "../../support/apache-kafka/reference.mjs";
 import { checkFilled, fill, keepWriting } from "./clients";
-import { buildFirstRelease, installMirrorMaker } from "./programs";
+import { installMirrorMaker, linkLastRelease } from "./programs";
 import { CONFIG, NODES, root, type Site } from "./site";
 
 /** Sets the site up, has the page followed, and says what it has checked afterwards. */
@@ -20,13 +20,11 @@ async function startNodes(site: Site): Promise<void> {
   const shown = /```properties\n(.*?)```/s.exec(readFileSync(join(root, "docs/operations/operating.md"), "utf8"))![1]!;
   await site.run("", "moldau cert node 1 2 3 --roles controller,broker,coordinator,gateway");
   for (const [index, node] of NODES.entries()) {
-    let file = `${shown.replace(/(?<=node\.id=|\/node-)1/g, `${index + 1}`)}offsets.topic.num.partitions=4\n`;
-    // The first release has no certificates, and needs no formatting.
-    if (site.installed.has(node)) file = file.replace(/^moldau.(cluster.certificates|controller.auto).*/gm, "");
+    const file = `${shown.replace(/(?<=node\.id=|\/node-)1/g, `${index + 1}`)}offsets.topic.num.partitions=4\n`;
     writeFileSync(site.local(node, CONFIG), site.local(node, file));
     await site.run("", `scp -r certs/${node} ${node}.example:/etc/moldau/`);
-    if (!site.installed.has(node))
-      await site.run(node, `moldau kafka-storage format --config ${CONFIG} --cluster-id ${CLUSTER_ID}`);
+    const moldau = site.installed.get(node) ?? "moldau";
+    await site.run(node, `${moldau} kafka-storage format --config ${CONFIG} --cluster-id ${CLUSTER_ID}`);
     await site.run(node, "systemctl start moldau@node");
   }
   await site.run("", "moldau cluster health --wait 120 --node 1,2,3");
@@ -59,7 +57,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "restore-from-a-backup": atRest,
   "find-why-a-client-is-slow": atWork,
   upgrade(site, follow) {
-    const program = buildFirstRelease(site.directory);
+    const program = linkLastRelease(site.directory);
     for (const node of NODES) site.installed.set(node, `node ../${program}`);
     return atWork(site, follow);
   },

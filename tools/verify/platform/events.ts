@@ -30,7 +30,7 @@ function killClient(name: ClientName, replays?: readonly Output[]): LifeEvent {
   return underTraffic(({ shop }) => shop.stop([name], "SIGKILL").then(() => shop.start([name])), replays);
 }
 
-async function upgrade({ shop, partner, random, newest }: Life): Promise<void> {
+async function upgrade({ shop, random, newest }: Life): Promise<void> {
   const { cluster } = shop;
   shop.machine.installation = newest;
   for (const id of shuffled(cluster.members(), random)) {
@@ -40,7 +40,6 @@ async function upgrade({ shop, partner, random, newest }: Life): Promise<void> {
   }
   for (const name of CLIENTS) await shop.stop([name]).then(() => shop.start([name]));
   await cluster.moldau("cluster", "finalize");
-  await partner.moveIn();
 }
 
 async function migrate({ shop, checks }: Life): Promise<void> {

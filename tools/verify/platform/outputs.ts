@@ -42,10 +42,6 @@ async function readLake({ machine, lakeFolder }: Shop, expression: string): Prom
   }
 }
 
-/** A folder that release 0.4 began keeps its dates as integers. */
-const DATE_OR_DAYS =
-  "coalesce(try_cast(booked_on::text AS date), date '1970-01-01' + try_cast(booked_on::text AS int))";
-
 export const OUTPUTS = {
   receipts: (shop) => printed(shop, "/receipts ").map(lineOf),
   letters: (shop) =>
@@ -57,13 +53,11 @@ export const OUTPUTS = {
   orders: table("orders"),
   items: table("items"),
   revenue: table("revenue"),
-  lake(shop) {
-    const isOld = shop.lakeFolder === shop.releaseLakeFolder;
-    const [day, time] = isOld
-      ? [DATE_OR_DAYS, "changed_at::timestamptz"]
-      : ["strftime(booked_on, '%Y-%m-%d')", "changed_at"];
-    return readLake(shop, `concat_ws(' ', id, customer_id, ${day}, total, paid, epoch(${time})::bigint)`);
-  },
+  lake: (shop) =>
+    readLake(
+      shop,
+      "concat_ws(' ', id, customer_id, strftime(booked_on, '%Y-%m-%d'), total, paid, epoch(changed_at)::bigint)",
+    ),
   declined: async (shop) => (await readTopic(shop, "dlq.payments")).map(({ value }) => lineOf(value)),
   clicks: async (shop) =>
     (await readTopic(shop, "clicks")).map(({ key, value, partition }) =>

@@ -27,8 +27,7 @@ metadata: { name: sizes }
 spec: { partitions: { max: 64 } }`;
 
 export class Partner {
-  /** Undefined until the tenant exists. */
-  private sent: string[] | undefined;
+  private readonly sent: string[] = [];
 
   constructor(private readonly shop: Shop) {}
 
@@ -37,13 +36,11 @@ export class Partner {
     await this.shop.apply();
     await using admin = createAdmin(this.shop.cluster.clientOptions(PARTNER));
     await admin.createTopic({ name: TOPIC, partitions: 1 });
-    this.sent = [];
   }
 
   /** The partner sees only its own topic, with one record from each check, and is bound by its policy and its limit. */
   async check(): Promise<void> {
     const { sent } = this;
-    if (sent === undefined) return;
     const client = this.shop.cluster.clientOptions(PARTNER);
     await using admin = createAdmin(client);
     expect((await admin.listTopics()).map(({ name }) => name)).toEqual([TOPIC]);

@@ -36,8 +36,6 @@ export class Shop {
   reports!: Client;
   /** The `topics.dir` of the Parquet files. */
   lakeFolder = "topics";
-  /** The folder that the last release has written, in a life with an upgrade. */
-  releaseLakeFolder: string | undefined;
   readonly spans: Span[] = [];
   /** The standard output and standard error of the example's programs, across their restarts. */
   readonly printed: string[] = [];

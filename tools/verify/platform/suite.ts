@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
 import { findPostgres } from "../../support/connect/postgres-server";
 import { argumentsOf, describeUnless, isBrief, temporaryFolder } from "../../support/suites";
-import { hasCommit, releases, root } from "../releases/releases";
+import { lacksRelease, releaseTarball, root } from "../releases/releases";
 import { Checks } from "./checks";
 import { EVENTS, eventsOf, lifeOf, type Step, STEPS } from "./events";
-import { install, installRelease, pack, packRelease } from "./installation";
+import { install, pack } from "./installation";
 import type { Life, LifeEvent } from "./life";
 import { Machine } from "./machine";
 import { Partner } from "./partner";
@@ -50,20 +50,18 @@ if (new Set(once).size < once.length) throw new Error("name each event only once
 if (names.includes("failback") && !names.slice(0, names.indexOf("failback")).includes("failover"))
   throw new Error("name failover before failback");
 
-const lastRelease = releases.at(-1)!;
 const upgrades = names.includes("upgrade");
 const missing =
   (!findPostgres() && "PostgreSQL is not installed") ||
   (spawnSync("kcat", ["-V"]).error && "kcat is not on PATH") ||
-  (upgrades && !values.from && !hasCommit(lastRelease) && `this clone lacks commit ${lastRelease}`);
+  (upgrades && !values.from && lacksRelease());
 
 const opening: LifeEvent = {
   async happen({ shop, partner, traffic, checks }) {
     await shop.createDatabases();
     await traffic.placeOrders();
     await shop.deploy();
-    // The last release has no tenants.
-    if (!upgrades) await partner.moveIn();
+    await partner.moveIn();
     // The model has every version of an order, which the lake gets only after the snapshot.
     await checks.outputs();
     await traffic.advance(20);
@@ -80,12 +78,9 @@ describeUnless(missing)("platform-test", () => {
     console.log(`npm run verify -- platform ${names.join(" ")} --seed ${seed}`);
     const folder = temporaryFolder("platform");
     const newest = await install(values.package ?? (await pack()), join(folder, "newest"));
-    const first = upgrades
-      ? await installRelease(values.from ?? (await packRelease(lastRelease)), join(folder, "release"))
-      : newest;
+    const first = upgrades ? await install(values.from ?? releaseTarball(), join(folder, "release")) : newest;
     rmSync(join(root, LOGS), { recursive: true, force: true });
     const shop = new Shop(new Machine(folder, join(root, LOGS), first));
-    if (upgrades) shop.releaseLakeFolder = shop.lakeFolder;
     const traffic = new Traffic(shop, new SeededRandom(seed));
     life = {
       shop,

@@ -1,22 +1,39 @@
-import { compareObservations } from "./comparison";
+import { unexplained } from "./comparison";
 
-const formerOf = (seen: Record<string, unknown>, release = "0.3") => ({ seen, env: { MOLDAU_COMPATIBILITY: release } });
+const changelog = `# Changelog
 
-it.each([[[1]], [[1, 2, 3]], [[1, 9]], [[1, 2, 2]], [undefined]])("rejects the result %j", (rows) => {
-  expect(compareObservations({ released: { rows: [1, 2] }, current: { rows } }).breaks).toHaveLength(1);
+## Unreleased (2.0.0)
+
+### Required actions
+
+- Add casts. Texts are no longer numbers.
+
+### New
+
+- Queries are faster.
+
+## 1.0 (abcdef0)
+
+### Required actions
+
+- Add certificates.
+`;
+
+function remaining(breaks: string[], upgradeStep: string, kind = "queries") {
+  return unexplained(breaks, { kind, changelog, explanations: [{ kind: "queries", matches: "Q\\d|V1", upgradeStep }] });
+}
+
+it("accepts the whole lines of one kind that an explanation with an upgrade step matches", () => {
+  const step = "Add casts. Texts are no longer numbers.";
+  expect(remaining(["Q1", "V1", "Q1 and more", "Q"], step)).toEqual(["Q1 and more", "Q"]);
+  expect(remaining(["Q1"], step, "views")).toEqual(["Q1"]);
 });
 
-it("lets a row of the table differ only by default, and only from a release that the variable selects", () => {
-  const [released, changed] = [{ "[pushQueryStart] row": "new" }, { "[pushQueryStart] row": "old" }];
-  expect(compareObservations({ released, current: changed, former: formerOf(released) }).breaks).toEqual([]);
-  expect(compareObservations({ released, current: changed, former: formerOf(changed) }).breaks).toHaveLength(1);
-  expect(compareObservations({ released, current: changed, former: formerOf(released, "0.4") }).breaks).toHaveLength(1);
-  expect(compareObservations({ released, current: changed }).breaks).toHaveLength(1);
-});
-
-it("does not accept the variable as the remedy for another difference", () => {
-  const released = { "[other] row": 1 };
-  expect(
-    compareObservations({ released, current: { "[other] row": 2 }, former: formerOf(released) }).breaks,
-  ).toHaveLength(1);
+it.each([
+  ["a part of a step", "Add casts."],
+  ["a new feature", "Queries are faster."],
+  ["a step of a released version", "Add certificates."],
+  ["nothing", ""],
+])("rejects an explanation that quotes %s", (_, quote) => {
+  expect(() => remaining([], quote)).toThrow("is not a line of the required actions");
 });

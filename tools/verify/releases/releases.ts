@@ -1,13 +1,18 @@
-// The released commits, and their sources as trees that build with this checkout's third-party packages.
+// The last release, built with the packages of its own lock file. Every tool that needs another commit gets it here.
 import { execFileSync, spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
+import { DatabaseSync } from "node:sqlite";
 
 export const root = resolve(__dirname, "../../..");
 
-/** Oldest first, from 0.1 on. */
-export const releases: readonly string[] = ["211cb3f", "43dd64d", "2e6674d7", "293a588c", "a71ac45a", "be2f55d8"];
+/** The commit of release 0.7, from which a rolling upgrade is supported. */
+export const LAST_RELEASE = "0d41b4431";
+
+/** Outside the clone, so that Node never finds one of this checkout's packages for a release. */
+const CACHE = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "moldau-ci/releases");
+const BUILD_MS_MAX = 30 * 60_000;
 
 /** The sources of a release, or of this checkout. */
 export interface Tree {
@@ -20,47 +25,62 @@ export function hasCommit(commit: string): boolean {
   return spawnSync("git", ["cat-file", "-e", `${commit}^{commit}`], { cwd: root }).status === 0;
 }
 
+/** Why a check that needs the last release is skipped, or false if it can run. */
+export function lacksRelease(): string | false {
+  return !hasCommit(LAST_RELEASE) && `this clone lacks commit ${LAST_RELEASE}; run git fetch --unshallow`;
+}
+
 export function checkoutTree(): Tree {
   return { directory: root, packages: packagesOf(root, git("ls-files", "--cached", "--others", "--exclude-standard")) };
 }
 
-/** Extracts a release into `parent` and builds its programs. */
-export function releaseTree(commit: string, parent: string): Tree {
-  const { directory, packages } = extractRelease(commit, parent);
-  const script = git("ls-tree", "-r", "--name-only", commit, "tools").match(/^.*\/bootstrap\.mjs$/m)![0];
-  const build = `import("./${script}").then((bootstrap) => bootstrap.ensureBuilt())`;
-  // Releases up to 0.5 export the build, and later ones have a command for it.
-  const isExported = readFileSync(join(directory, script), "utf8").includes("export function ensureBuilt");
-  execFileSync(process.execPath, isExported ? ["--eval", build] : [script, "bundle"], {
-    cwd: directory,
-    stdio: "inherit",
+/**
+ * The last release or a later commit, installed and built. The first call downloads its packages. All clones on this machine share
+ * the tree, so callers must not change its files. It has the test tools too, because its `moldau query` would install them.
+ */
+export function releaseTree(commit = LAST_RELEASE): Tree {
+  const directory = cached(commit, "tree", (scratch) => {
+    const [archive, tree] = [join(scratch, "sources.tar"), join(scratch, "tree")];
+    git("archive", "--prefix=tree/", "--output", archive, commit);
+    run(scratch, "tar", ["-xf", archive]);
+    run(tree, process.execPath, ["tools/build/workspace/bootstrap.mjs", "bundle"]);
+    return tree;
   });
-  return { directory, packages };
+  return { directory, packages: packagesOf(directory, git("ls-tree", "-r", "--name-only", commit)) };
 }
 
-/** Extracts the sources of a release into `parent`. */
-export function extractRelease(commit: string, parent: string): Tree {
-  const directory = join(parent, commit);
-  mkdirSync(join(directory, "node_modules/@moldau"), { recursive: true });
-  git("archive", "--output", `${directory}.tar`, commit);
-  execFileSync("tar", ["-xf", `${directory}.tar`, "-C", directory]);
-  const packages = packagesOf(directory, git("ls-tree", "-r", "--name-only", commit));
-  // Node finds the release's own packages first, and all others one level above.
-  for (const [name, path] of packages) symlinkSync(path, join(directory, "node_modules", name), "junction");
-  // One file of this package is imported by its path.
-  symlinkSync(join(root, "node_modules/@bokuweb"), join(directory, "node_modules/@bokuweb"), "junction");
-  // Without this stamp, the release's scripts would install its packages.
-  const lockHash = createHash("sha256").update(readFileSync(join(directory, "package-lock.json")));
-  writeFileSync(join(directory, "node_modules/.moldau-installed"), lockHash.digest("hex"));
-  const shared = join(parent, "node_modules");
-  if (!existsSync(shared)) symlinkSync(join(root, "node_modules"), shared, "junction");
-  return { directory, packages };
+/** The path of the last release's npm package. */
+export function releaseTarball(): string {
+  return cached(LAST_RELEASE, "moldau.tgz", (scratch) => {
+    run(releaseTree().directory, "npm", ["pack", "--loglevel=error", "--pack-destination", scratch]);
+    return join(scratch, readdirSync(scratch)[0]!);
+  });
 }
 
-/** The source file that a package exports; undefined if the tree has no such package. */
-export function entryOf(tree: Tree, name: string): string | undefined {
-  const directory = tree.packages.get(`@moldau/${name}`);
-  return directory && join(directory, "src/index.ts");
+/** The source file that a package exports. */
+export function entryOf(tree: Tree, name: string): string {
+  return join(tree.packages.get(`@moldau/${name}`)!, "src/index.ts");
+}
+
+/** `build` receives an empty directory, and returns the file or directory in it to keep. A rename publishes it whole. */
+function cached(commit: string, name: string, build: (scratch: string) => string): string {
+  const folder = join(CACHE, git("rev-parse", "--verify", `${commit}^{commit}`).trim());
+  const result = join(folder, name);
+  if (existsSync(result)) return result;
+  mkdirSync(folder, { recursive: true });
+  // Steps of CI ask at the same time. Unlike a lock file, SQLite's lock ends with a process that is killed.
+  const lock = new DatabaseSync(`${result}.lock`, { timeout: BUILD_MS_MAX });
+  const scratch = mkdtempSync(join(folder, "building-"));
+  try {
+    lock.exec("BEGIN EXCLUSIVE");
+    if (existsSync(result)) return result;
+    console.error(`Building ${commit} in ${result}`);
+    renameSync(build(scratch), result);
+    return result;
+  } finally {
+    lock.close();
+    rmSync(scratch, { recursive: true, force: true });
+  }
 }
 
 function packagesOf(directory: string, files: string): Map<string, string> {
@@ -71,6 +91,11 @@ function packagesOf(directory: string, files: string): Map<string, string> {
       return [name, join(directory, dirname(file))];
     }),
   );
+}
+
+/** The standard output belongs to the calling tool, which may print its results there. */
+function run(cwd: string, program: string, args: readonly string[]): void {
+  execFileSync(program, args, { cwd, stdio: ["ignore", 2, 2] });
 }
 
 function git(...args: string[]): string {

@@ -19,15 +19,12 @@ const CONFIG = {
 };
 const RETENTION_MS = 800 * 86_400_000;
 
-export type Start = typeof startSchedule;
 export type Declaration = Omit<ScheduleOptions, "bootstrap" | "topic">;
 
 export interface InstanceOptions {
   readonly schedules: readonly Declaration[];
   readonly onWarning: (message: string) => void;
   readonly clockAheadMs?: number;
-  /** The function of another release. */
-  readonly start?: Start;
 }
 
 export interface Instance {
@@ -78,7 +75,7 @@ export class Deployment {
     this.clocks.set(owner, aheadMs);
   }
 
-  async start({ schedules, onWarning, clockAheadMs = 0, start = startSchedule }: InstanceOptions): Promise<Instance> {
+  async start({ schedules, onWarning, clockAheadMs = 0 }: InstanceOptions): Promise<Instance> {
     // Schedules with equal client options would share their connections, although they are in different processes.
     const client = { bootstrap: this.cluster.bootstrap, onEvent() {} };
     const handles: Schedule[] = [];
@@ -88,7 +85,7 @@ export class Deployment {
       const { pid } = process;
       Object.defineProperty(process, "pid", { value: processId });
       for (const schedule of schedules)
-        void start({ ...client, topic: TOPIC, onWarning, ...schedule }).then((handle) => handles.push(handle));
+        void startSchedule({ ...client, topic: TOPIC, onWarning, ...schedule }).then((handle) => handles.push(handle));
       Object.defineProperty(process, "pid", { value: pid });
     });
     this.setClock({ owner }, clockAheadMs);

@@ -10,7 +10,6 @@ import { KafkaStreams, Serdes, StreamsBuilder } from "@moldau/streams";
 import { classPath, prepareReference } from "../../support/apache-kafka/reference.mjs";
 import { argumentsOf, check, describeUnless } from "../../support/suites";
 import { PASSWORD, type SecuredCluster, startSecuredCluster } from "../tenant-administration/secured-cluster";
-import { checkLastRelease } from "./last-release";
 
 argumentsOf(
   `One tenant offers a topic, and another reads it with Moldau's client, kcat and Apache Kafka's clients.
@@ -335,5 +334,3 @@ describeUnless(prepareReference())("Apache Kafka's clients", () => {
     );
   });
 });
-
-checkLastRelease();

@@ -1,11 +1,12 @@
 // npm run bench -- fan-out: what further consumer groups cost behind one gateway. Prints figures, asserts nothing.
 import { parseArgs } from "node:util";
+import { LAST_RELEASE } from "../../../verify/releases/releases";
 import { verdictOnOtherWork } from "../figures/other-work";
 import { median } from "../figures/statistics";
 import { COMPILING_SHARE_MAX } from "../figures/steady";
 import type { Figures } from "../measurement";
 import { oneOf, wholeNumber } from "../options";
-import { dir, type Part, placesFrom, runParts, say } from "../parts";
+import { type Part, placesFrom, runParts, say } from "../parts";
 import { whyNoLibrdkafka } from "../production/applications";
 import type { Library } from "../production/client-process";
 import { type Deployment, kafkaDeployment, moldauDeployment, startDeployment } from "../production/deployments";
@@ -23,7 +24,7 @@ about 25 minutes.
   --parts LIST       default: java,librdkafka
   --systems LIST     default: moldau,before,kafka
   --against COMMIT | DIRECTORY
-                     the Moldau before, for the latency (default: release 0.6)
+                     the Moldau before, for the latency (default: the last release)
   --groups LIST      default 8,32; one group is always measured
   --rates LIST       MB/s, default 2,20
   --apart-seconds N  in a further run at the last rate, 8 groups start in three waves this far apart (default 3; 0 omits it)
@@ -41,7 +42,7 @@ const { values } = parseArgs({
     quick: { type: "boolean" },
     parts: { type: "string", default: "java,librdkafka" },
     systems: { type: "string", default: "moldau,before,kafka" },
-    against: { type: "string", default: "be2f55d8" },
+    against: { type: "string", default: LAST_RELEASE },
     groups: { type: "string", default: "8,32" },
     rates: { type: "string", default: "2,20" },
     "apart-seconds": { type: "string", default: "3" },
@@ -81,7 +82,7 @@ async function warmDeployment(name: SystemName, readers: Readers): Promise<Deplo
   const known = started.get(name);
   if (known) return known;
   const place = placeOf(name, started.size);
-  const own = name === "before" ? { program: programOf(values.against, dir, say) } : { profiles: profiles?.folder };
+  const own = name === "before" ? { program: programOf(values.against) } : { profiles: profiles?.folder };
   const deployment =
     name === "kafka"
       ? kafkaDeployment(place)

@@ -7,7 +7,7 @@ import { eventually } from "../../../support/cluster";
 import { python } from "../../../verify/conformance/python.mjs";
 import { waitsDuring } from "../../../verify/gateways/steady-producers";
 import { median } from "../figures/statistics";
-import { dir, placesFrom, runParts, say } from "../parts";
+import { placesFrom, runParts, say } from "../parts";
 import { whyNoLibrdkafka } from "../production/applications";
 import { ApacheKafka, whyNoApacheKafka } from "../systems/apache-kafka";
 import { Moldau } from "../systems/moldau";
@@ -21,7 +21,7 @@ or a gateway of the given checkout. It takes about two minutes.
 
   --port N   first port (default 19092)
 
-Example: npm run bench -- power-loss a71ac45a`;
+Example: npm run bench -- power-loss 0d41b4431`;
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -73,7 +73,7 @@ async function waitsAfterLoss(system: System, lost: string): Promise<number[]> {
 async function measure(): Promise<string[][]> {
   const moldau = withGateways("moldau", 0);
   const other = reference
-    ? withGateways("reference", 1, programOf(reference, dir, say))
+    ? withGateways("reference", 1, programOf(reference))
     : new ApacheKafka("kafka", "kafka", BROKERS, placeOf("kafka", 1));
   for (const system of [moldau, other]) await startWithTopic(system);
   const waits = await Promise.all([

@@ -5,7 +5,7 @@ import { median } from "../figures/statistics";
 import { COMPILING_SHARE_MAX } from "../figures/steady";
 import type { Figures } from "../measurement";
 import { oneOf, wholeNumber } from "../options";
-import { dir, type Part, placesFrom, runParts, say } from "../parts";
+import { type Part, placesFrom, runParts, say } from "../parts";
 import { Profiles } from "../profiles";
 import { whyNoApacheKafka } from "../systems/apache-kafka";
 import { programOf } from "../systems/other-checkout";
@@ -72,7 +72,7 @@ async function deploymentOf(name: string): Promise<Deployment> {
   const known = started.get(name);
   if (known) return known;
   const place = placeOf(name, started.size);
-  const program = name.endsWith(BEFORE) ? programOf(values.against!, dir, say) : undefined;
+  const program = name.endsWith(BEFORE) ? programOf(values.against!) : undefined;
   const hasGateways = name.startsWith("gateways");
   const deployment =
     name === "kafka"

@@ -3,7 +3,7 @@
 import { rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { releases } from "../../../verify/releases/releases";
+import { LAST_RELEASE } from "../../../verify/releases/releases";
 import { cpuFigures, watchCpuUse } from "../figures/cpu-use";
 import { verdictOnOtherWork, watchOtherWork } from "../figures/other-work";
 import { eventCounts } from "../figures/process";
@@ -11,7 +11,7 @@ import { median } from "../figures/statistics";
 import { COMPILING_SHARE_MAX } from "../figures/steady";
 import type { Figures } from "../measurement";
 import { wholeNumber } from "../options";
-import { dir, type Part, placesFrom, runParts, say } from "../parts";
+import { type Part, placesFrom, runParts, say } from "../parts";
 import { whyNoApacheKafka } from "../systems/apache-kafka";
 import { programOf } from "../systems/other-checkout";
 import { compared, type Series } from "../trials";
@@ -61,7 +61,7 @@ const { values, positionals } = parseArgs({
 
 /** Records per second of all systems together, for the length of a round at the highest rate. */
 const HIGHEST_RATE_GUESS = 20_000;
-const reference = positionals[0] ?? releases.at(-1)!;
+const reference = positionals[0] ?? LAST_RELEASE;
 const placeOf = placesFrom(values.port);
 const verdicts: string[] = [];
 /** The deployments of this checkout keep running, so that they are warm in later parts. */
@@ -193,7 +193,7 @@ function part(name: string, modes: readonly string[], otherOf: () => Deployment)
 }
 
 const besideReference = (mode: string): Part =>
-  part(mode, [mode], () => moldau(`${mode}-before`, programOf(reference, dir, say)));
+  part(mode, [mode], () => moldau(`${mode}-before`, programOf(reference)));
 
 runParts(
   {

@@ -8,8 +8,9 @@ export const roles = ["controller", "broker", "coordinator", "gateway"] as const
 
 /** Bundles the roles with `plugins`, which may plant a bug, and the clients without them. */
 export async function bundlePrograms(directory: string, plugins: readonly Plugin[]): Promise<void> {
-  await bundleRoles(root, directory, plugins);
-  await bundle(root, directory, {
+  const entries = roles.map((role) => [role, join(root, "apps", role, "src/main.ts")] as const);
+  await bundle(directory, Object.fromEntries(entries), plugins);
+  await bundle(directory, {
     client: join(__dirname, "../workers/main.ts"),
     hostile: join(__dirname, "../hostile/main.ts"),
     "light-clients": join(__dirname, "../scaling/light-clients.ts"),
@@ -17,19 +18,12 @@ export async function bundlePrograms(directory: string, plugins: readonly Plugin
   });
 }
 
-/** Bundles the roles of the checkout `source`, which has its packages installed. */
-export async function bundleRoles(source: string, directory: string, plugins: readonly Plugin[] = []): Promise<void> {
-  const entries = roles.map((role) => [role, join(source, "apps", role, "src/main.ts")] as const);
-  await bundle(source, directory, Object.fromEntries(entries), plugins);
-}
-
 export async function bundleSumsApplication(directory: string): Promise<void> {
-  await bundle(root, directory, { "sums-application": join(__dirname, "../streams/sums-application.ts") });
+  await bundle(directory, { "sums-application": join(__dirname, "../streams/sums-application.ts") });
 }
 
 /** Writes a program for each name of `entryPoints`. The programs of one call share the parsing of their sources. */
 async function bundle(
-  source: string,
   directory: string,
   entryPoints: Record<string, string>,
   plugins: readonly Plugin[] = [],
@@ -37,13 +31,13 @@ async function bundle(
   mkdirSync(directory, { recursive: true });
   // Third-party packages are not bundled; the programs find them through this link.
   const link = join(directory, "node_modules");
-  if (!existsSync(link)) symlinkSync(join(source, "node_modules"), link);
-  const { dependencies, devDependencies } = JSON.parse(readFileSync(join(source, "package.json"), "utf8")) as {
+  if (!existsSync(link)) symlinkSync(join(root, "node_modules"), link);
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
     dependencies: Record<string, string>;
     devDependencies: Record<string, string>;
   };
   await build({
-    absWorkingDir: source,
+    absWorkingDir: root,
     entryPoints,
     outdir: directory,
     outExtension: { ".js": ".cjs" },

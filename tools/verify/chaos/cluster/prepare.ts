@@ -35,7 +35,7 @@ export interface Run {
   /** Transactional clients and read_committed consumers take part. */
   transactions: boolean;
   cluster: Cluster;
-  /** Directory with the programs of a process, by its name, if they are not those of this checkout. */
+  /** The program of a process, by its name, if it is not this checkout's. */
   otherPrograms: Map<string, string>;
   say(line: string): void;
 }
@@ -59,7 +59,7 @@ export async function prepare(
     options.streams ||
     options.hostile;
   const wanted = new Set(withoutFaults ? [] : options.faults);
-  // Releases differ in what they need to listen beyond loopback, and the first one refuses keys that it does not know.
+  // These runs inject no network faults.
   const usesLoopback =
     options.upgradeFrom !== undefined || (wanted.size > 0 && [...wanted].every((name) => outageClasses.includes(name)));
   const noNamespaces = usesLoopback ? "this run uses loopback" : await namespacesRefused();
@@ -137,7 +137,7 @@ export async function prepare(
         return [item.slice(0, at), item.slice(at + 1)];
       }),
     ]),
-    programOf: (role, name) => join(otherPrograms.get(name) ?? bundles, `${role}.cjs`),
+    programOf: (role, name) => otherPrograms.get(name) ?? join(bundles, `${role}.cjs`),
     environmentOf: (name) => {
       const environments = [
         clocks?.environmentOf(name),

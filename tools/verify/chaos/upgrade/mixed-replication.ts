@@ -10,11 +10,10 @@ const STREAMED = "moldau_replication_streamed_partitions";
 
 /**
  * Gives every broker partitions to lead, since one that has just restarted only follows. Then waits until each broker has sent and
- * received batches with a full ISR, and until the newer brokers stream to each other if there are several. Returns what is missing.
+ * received batches with a full ISR, and streams them. Returns what is missing.
  */
-export async function whyNoReplication(cluster: Cluster, isNewer: (name: string) => boolean): Promise<string[]> {
+export async function whyNoReplication(cluster: Cluster): Promise<string[]> {
   const brokers = cluster.nodes.filter(({ role }) => role === "broker");
-  const newerCount = brokers.filter(({ name }) => isNewer(name)).length;
   const admin = createAdmin({ bootstrap: cluster.bootstrap, clientId: "chaos" });
   let missing: string[] = [];
   try {
@@ -30,7 +29,7 @@ export async function whyNoReplication(cluster: Cluster, isNewer: (name: string)
         ...(now[i]!(SENT) > before[i]!(SENT) ? [] : [`${name} sends no batches`]),
         ...(now[i]!(RECEIVED) > before[i]!(RECEIVED) ? [] : [`${name} receives no batches`]),
         ...(now[i]!("kafka_server_replicamanager_underreplicatedpartitions") > 0 ? [`${name} lacks followers`] : []),
-        ...(isNewer(name) && newerCount > 1 && now[i]!(STREAMED) === 0 ? [`${name} does not stream`] : []),
+        ...(now[i]!(STREAMED) === 0 ? [`${name} does not stream`] : []),
       ]);
       return missing.length === 0;
     }, timeoutMs);

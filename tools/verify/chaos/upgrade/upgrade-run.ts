@@ -1,30 +1,30 @@
-// A rolling upgrade under load: a cluster of an older release is replaced process after process, and then each process
-// goes back. Finally all processes are replaced again, and the upgrade is finalized.
+// A rolling upgrade under load: a cluster of the last release is replaced process after process, and finalized. Then each process
+// goes back and is replaced again. The brief form takes only one broker back.
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
 import { holdsWithin } from "@moldau/e2e-support";
 import type { HistoryEvent } from "@moldau/history";
+import { bundleOf, launcher } from "../../../support/cluster";
+import { hasCommit, lacksRelease, LAST_RELEASE, releaseTree } from "../../releases/releases";
 import { ClientFleet } from "../client-fleet";
-import { delay, monotonicMs } from "../cluster/machine";
+import { delay, monotonicMs, sh } from "../cluster/machine";
 import type { Node } from "../cluster/nodes";
 import { type Run, startCluster } from "../cluster/prepare";
 import { shuffle } from "../cluster/random";
 import { inSync } from "../faults/faults";
 import { finalReads, statusLines, topics } from "../fault-run";
 import { type Phase, row, sendsWithin } from "../hostile/verdict";
+import { UsageError } from "../options";
 import { percentile } from "../verdicts/distribution";
 import { judge } from "../verdicts/judge";
 import { table } from "../verdicts/verdict";
-import { expectNoShareGroups, expectShareGroups, finalize, hasShareGroups } from "./finalize";
 import { whyNoReplication } from "./mixed-replication";
-import { buildOlderRelease } from "./older-release";
+import { expectShareGroups } from "./share-group";
 
 const stopTimeoutMs = 30_000;
 const readyTimeoutMs = 60_000;
 const inSyncTimeoutMs = 60_000;
 const settleMs = 1_000;
-/** The gateways of 0.1 and 0.2 can reorder pipelined batches, so docs/how-to/upgrade.md prescribes `max.in.flight=1`. */
-const reorderingRelease = /^(211cb3f|43dd64d)/;
 
 /** The replacement of one process. */
 interface Step extends Phase {
@@ -37,14 +37,18 @@ interface Step extends Phase {
 
 /** Returns the exit status: 0 if no client noticed more than a delay, and every invariant held. */
 export async function upgradeRun(run: Run, from: string): Promise<number> {
-  const { options, cluster, directory, say, otherPrograms } = run;
-  say(`building ${from}`);
-  const older = await buildOlderRelease(from, directory);
-  for (const { name } of cluster.nodes) otherPrograms.set(name, older);
+  const { options, cluster, say, otherPrograms } = run;
+  if (!hasCommit(from)) {
+    if (from !== LAST_RELEASE) throw new UsageError(`--from ${from}: this clone has no such commit`);
+    console.log(`SKIPPED upgrade: ${lacksRelease()}`);
+    return 0;
+  }
+  const older = releaseTree(from).directory;
+  const installOlder = ({ name, role }: Node) => otherPrograms.set(name, bundleOf(role, older));
+  for (const node of cluster.nodes) installOlder(node);
   await startCluster(run, topics, { "segment.ms": "20000" });
-  const raisesLevels = options.finalize && !(await hasShareGroups(cluster.bootstrap));
   const originMs = monotonicMs();
-  const fleet = startClients(run, from, originMs);
+  const fleet = startClients(run, originMs);
   let current = "none";
   const status = statusLines(fleet, cluster, say, () => current);
   await delay(5_000);
@@ -56,46 +60,29 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
     const fromMs = monotonicMs();
     const stop = await node.stop(stopTimeoutMs);
     if (to === "newer") otherPrograms.delete(node.name);
-    else otherPrograms.set(node.name, older);
+    else installOlder(node);
     node.start();
     const missing = await whyNotReady(node);
     if (missing !== "") throw new Error(`the ${to} ${node.name} does not serve beside the others: ${missing}`);
     if (!(await inSync(run, inSyncTimeoutMs)))
       throw new Error(`after ${current} not every replica is in sync; see the logs`);
     await delay(settleMs);
-    const isNewer = (name: string) => !otherPrograms.has(name);
-    const replicationProblems = node.role === "broker" ? await whyNoReplication(cluster, isNewer) : undefined;
+    const replicationProblems = node.role === "broker" ? await whyNoReplication(cluster) : undefined;
     for (const problem of replicationProblems ?? []) say(`${current}: ${problem}`);
     const times = { fromMs: fromMs - originMs, toMs: monotonicMs() - originMs };
     steps.push({ process: node.name, to, stop, replicationProblems, ...times });
     say(`${current}: stopped in ${stop.tookMs.toFixed(0)} ms`);
   };
   const nodes = shuffle(random, cluster.nodes);
-  const some = options.brief
-    ? nodes.filter((node, at) => nodes.findIndex(({ role }) => role === node.role) === at)
-    : nodes;
-  for (const node of some) await replace(node, "newer");
-  if (options.brief) {
-    // Two newer brokers stream to each other beside an older one, and then one of them goes back.
-    const [first, second] = nodes.filter(({ role }) => role === "broker");
-    await replace(second!, "newer");
-    await replace(first!, "older");
-  } else for (const node of shuffle(random, nodes)) await replace(node, "older");
-  if (options.finalize) {
-    const { bootstrap } = cluster;
-    const remaining = nodes.filter(({ name }) => otherPrograms.has(name));
-    const last = remaining.find(({ role }) => role === "coordinator")!;
-    for (const node of remaining) if (node !== last) await replace(node, "newer");
-    if (raisesLevels && (await finalize(bootstrap)) === undefined)
-      throw new Error(`finalized although ${last.name} is older`);
-    await replace(last, "newer");
-    if (raisesLevels) await expectNoShareGroups(bootstrap);
-    const rejection = await finalize(bootstrap);
-    if (rejection !== undefined) throw new Error(`the upgrade was not finalized: ${rejection}`);
-    await delay(settleMs);
-    await expectShareGroups(bootstrap);
-    if (raisesLevels) say("share groups were rejected until the upgrade was finalized, and worked afterwards");
-  }
+  for (const node of nodes) await replace(node, "newer");
+  say((await sh(process.execPath, launcher, "cluster", "finalize", "--bootstrap", cluster.bootstrap.join())).trim());
+  if (options.brief)
+    await replace(
+      nodes.find(({ role }) => role === "broker")!,
+      "older",
+    );
+  else for (const to of ["older", "newer"] as const) for (const node of shuffle(random, nodes)) await replace(node, to);
+  await expectShareGroups(cluster.bootstrap);
   current = "none";
   const outcome = await finalReads({ fleet, cluster, say });
   clearInterval(status);
@@ -103,7 +90,7 @@ export async function upgradeRun(run: Run, from: string): Promise<number> {
   return judge(run, fleet, what, outcome, (events) => describeSteps(events, steps));
 }
 
-function startClients(run: Run, from: string, originMs: number): ClientFleet {
+function startClients(run: Run, originMs: number): ClientFleet {
   const { options, cluster, directory, slot, librdkafka, transactions, say } = run;
   const fleet = new ClientFleet({
     directory,
@@ -115,7 +102,6 @@ function startClients(run: Run, from: string, originMs: number): ClientFleet {
     originMs,
     rate: options.rate,
     group: "upgrade",
-    librdkafkaSettings: reorderingRelease.test(from) ? { "max.in.flight": 1 } : {},
     flushesBeforeOffsets: true,
     transactions,
     say,

@@ -8,12 +8,11 @@ import type { Program } from "../../../support/cluster";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { describeUnless, temporaryFolder } from "../../../support/suites";
 import { ADMIN, Cluster, createCertificates } from "../../platform/cluster";
-import { install, type Installation, installRelease, pack, packRelease } from "../../platform/installation";
+import { install, type Installation, pack } from "../../platform/installation";
 import { Machine } from "../../platform/machine";
-import { hasCommit, releases, root } from "../../releases/releases";
+import { lacksRelease, releaseTarball, root } from "../../releases/releases";
 import { type Place, place } from "../schemas/places";
 
-const RELEASE = releases.at(-1)!;
 const LOGS = join(root, ".reports/connect-installed-logs");
 const WORKER = { username: "worker", password: "worker-secret" };
 const WAIT = { timeoutMs: 180_000, intervalMs: 500 };
@@ -31,7 +30,7 @@ interface Event {
 const missing =
   (spawnSync("kcat", ["-V"]).error && "kcat is not on PATH") ||
   (!findPostgres() && "PostgreSQL is not installed") ||
-  (!hasCommit(RELEASE) && `this clone lacks commit ${RELEASE}`);
+  lacksRelease();
 
 describeUnless(missing)("installed", () => {
   let machine: Machine;
@@ -98,7 +97,7 @@ describeUnless(missing)("installed", () => {
     const folder = temporaryFolder("installed");
     newest = await install(await pack(), join(folder, "newest"));
     rmSync(LOGS, { recursive: true, force: true });
-    machine = new Machine(folder, LOGS, await installRelease(await packRelease(RELEASE), join(folder, "release")));
+    machine = new Machine(folder, LOGS, await install(releaseTarball(), join(folder, "release")));
     await createCertificates(machine);
     [cluster, postgres] = await Promise.all([Cluster.create(machine, "main", [WORKER]), PostgresServer.start()]);
     const allow = (...words: string[]) => cluster.moldau("acl", "add", "--user", WORKER.username, ...words);

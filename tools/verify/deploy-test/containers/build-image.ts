@@ -13,8 +13,8 @@ import {
 } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { sh } from "../../chaos/cluster/machine";
-import { releaseTree } from "../../releases/releases";
-import { check, PREVIOUS, root } from "../check";
+import { releaseTarball, releaseTree } from "../../releases/releases";
+import { check, root } from "../check";
 
 export interface Image {
   /** Its files. */
@@ -54,8 +54,7 @@ export async function imageArchives(directory: string): Promise<string[]> {
   const buildah = buildahIn(directory);
   const makers: Record<string, (name: string) => Promise<unknown>> = {
     "moldau:current": (name) => buildah("tag", "localhost/moldau", name),
-    "moldau:previous": (name) =>
-      buildTree(releaseTree(PREVIOUS, join(directory, "releases")).directory, { directory, name }),
+    "moldau:previous": (name) => buildTree(releaseTree().directory, { directory, name, packed: releaseTarball() }),
     async "pause:latest"(name) {
       const container = await buildah("from", "--pull-never", "localhost/base");
       await buildah("copy", container, realpathSync("/bin/sleep"), "/sleep");
@@ -85,11 +84,15 @@ function buildahIn(directory: string): Buildah {
   return async (...args) => (await sh("buildah", ...storage, ...args)).trim();
 }
 
-async function buildTree(tree: string, { directory, name }: { directory: string; name: string }): Promise<void> {
+/** `packed` is the tarball of the tree, if that exists already. */
+async function buildTree(
+  tree: string,
+  { directory, name, packed }: { directory: string; name: string; packed?: string },
+): Promise<void> {
   const at = (file: string) => join(directory, file);
   for (const folder of ["context", "installed"]) rmSync(at(folder), { recursive: true, force: true });
   mkdirSync(at("context"));
-  await sh("npm", "pack", tree, "--pack-destination", at("context"));
+  await sh("npm", "pack", packed ?? tree, "--pack-destination", at("context"));
   cpSync(join(tree, "deploy/image"), at("context"), { recursive: true, filter: (path) => !path.endsWith(".tgz") });
   const tarball = join(
     at("context"),

@@ -5,7 +5,7 @@ import { eventually } from "../../../support/cluster";
 import { findLibrdkafka, sh } from "../../chaos/cluster/machine";
 import { expectPrompt } from "../../gateways/steady-producers";
 import { RELEASE } from "../chart/render";
-import { chartOf, check, PREVIOUS } from "../check";
+import { chartOf, check } from "../check";
 import { clientOptions } from "../kubernetes/clients";
 import { ControlPlane } from "../kubernetes/control-plane";
 import { HelmRelease } from "../kubernetes/helm-release";
@@ -30,7 +30,7 @@ export async function checkKubelets(task: Task): Promise<void> {
     await machines.start();
     return (await sh("kubelet", "--version")).trim();
   });
-  await step(`release ${PREVIOUS} is installed under the standard restricted`, install);
+  await step("the last release is installed under the standard restricted", install);
   await step("a team declares a topic and a user", declare);
   await step("the load during these steps", () =>
     underLoad(release.access, async () => {
@@ -74,13 +74,7 @@ async function healthy(release: HelmRelease): Promise<void> {
 async function install(release: HelmRelease): Promise<void> {
   await release.plane.apply(namespaceOf("shop"));
   const values = ["--values", join(__dirname, "values.yaml"), "--set", "image.tag=previous"];
-  await sh(
-    "helm",
-    "install",
-    RELEASE,
-    await chartOf({ commit: PREVIOUS, directory: release.task.directory }),
-    ...values,
-  );
+  await sh("helm", "install", RELEASE, await chartOf(release.task.directory), ...values);
   await healthy(release);
   const status = await fileIn("broker-0", "/proc/1/status");
   for (const line of [/^Uid:\s+65532/m, /^NoNewPrivs:\s+1/m, /^Seccomp:\s+2/m, /^CapEff:\s+0+$/m])

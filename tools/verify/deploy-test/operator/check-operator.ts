@@ -24,7 +24,7 @@ export async function checkOperator(task: Task, network: Network): Promise<void>
     step("the load during these steps", () => underLoad(release.access, steps));
   const kills = killAtRandom(release);
 
-  await step("release 0.4 is installed with its own chart", lifecycle.installPrevious);
+  await step("the last release is installed with its own chart", lifecycle.installPrevious);
   await loaded(async () => {
     await step("it is adopted and upgraded, while its claims lose their labels", lifecycle.adopt);
     if (task.brief) return;

@@ -5,7 +5,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../support/cluster";
 import { sh } from "../../chaos/cluster/machine";
-import { hasCommit } from "../../releases/releases";
+import { lacksRelease } from "../../releases/releases";
 import { chart, RELEASE } from "../chart/render";
 import { chartOf, check } from "../check";
 import { ControlPlane, pathOf } from "../kubernetes/control-plane";
@@ -19,9 +19,6 @@ import { operatorMetrics } from "./observe";
 import { idle, listedPermissions } from "./resources";
 import { replaceDefinitions, replaceEarlierDefinition, strimziKeepsItsDefinitions } from "./strimzi";
 
-/** Its chart has no aggregated roles and other definitions, which an upgrade must take into account. */
-const RELEASE_0_5 = "a71ac45a";
-
 const orders = (spec: object) => resource("KafkaTopic", "shop/shop-orders", spec);
 const leftBehind = resource("KafkaTopic", "old/old-orders");
 
@@ -29,7 +26,7 @@ export async function checkTeams(task: Task, network: Network): Promise<void> {
   const release = new Release(task, network, await ControlPlane.start(task.directory));
   const step = (name: string, run: (release: Release) => Promise<string | void>) =>
     check(`teams: ${name}`, () => run(release));
-  await step("the chart of release 0.5 is installed, and teams declare resources", install);
+  await step("the chart of the last release is installed, and teams declare resources", install);
   await step("helm upgrade keeps them, and a namespace that it removes is no longer ready", upgrade);
   await step("Kubernetes validates the resources, and its roles cover them", definitions);
   await step("a user's Secret follows its template, and a password that was changed by hand is restored", users);
@@ -55,10 +52,8 @@ export async function checkTeams(task: Task, network: Network): Promise<void> {
 
 /** With this checkout's image, as after an upgrade of the image alone. */
 async function install(release: Release): Promise<void> {
-  const previous = hasCommit(RELEASE_0_5)
-    ? await chartOf({ commit: RELEASE_0_5, directory: release.task.directory })
-    : undefined;
-  if (!previous) console.log(`SKIPPED the earlier chart: this clone lacks commit ${RELEASE_0_5}`);
+  const previous = lacksRelease() ? undefined : await chartOf(release.task.directory);
+  if (!previous) console.log(`SKIPPED the chart of the last release: ${lacksRelease()}`);
   for (const name of ["shop", "old", "other"]) await release.plane.apply(namespaceOf(name));
   const values = ["--values", join(__dirname, "teams-values.yaml"), "--set", "operator.namespaces.old.prefixes={old-}"];
   await sh("helm", "install", RELEASE, previous ?? chart, ...values);
@@ -72,13 +67,8 @@ async function upgrade(release: Release): Promise<void> {
   const start = release.kubelet.events.length;
   await replaceEarlierDefinition(release);
   await release.upgrade();
-  if (hasCommit(RELEASE_0_5))
-    assert.doesNotMatch(
-      await release.plane.call("/apis/rbac.authorization.k8s.io/v1/clusterroles"),
-      new RegExp(`${RELEASE}[\\w.-]*\\.edit"`),
-    );
   const values = ["--reset-values", "--values", join(__dirname, "teams-values.yaml")];
-  await release.upgrade(...values, "--set", "operator.aggregateRoles=true");
+  await release.upgrade(...values);
   assert.deepEqual(release.kubelet.events.slice(start), []);
   await send("shop-orders");
   await listedPermissions(release);

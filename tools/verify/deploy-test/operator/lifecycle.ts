@@ -1,11 +1,8 @@
 import assert from "node:assert/strict";
-import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../../../support/cluster";
 import { delay, sh } from "../../chaos/cluster/machine";
-import { releaseTree } from "../../releases/releases";
 import { RELEASE } from "../chart/render";
-import { root } from "../check";
 import { pathOf } from "../kubernetes/control-plane";
 import { earlierRecordsRemain } from "../kubernetes/load";
 import type { Release } from "../kubernetes/release";
@@ -13,15 +10,10 @@ import { claimIds, claimOf, eventSays, isOperator, PATIENCE_SECONDS, VALUES, WIT
 
 /** The release's own programs run in this checkout's image. */
 export async function installPrevious(release: Release): Promise<void> {
-  const parent = join(release.task.directory, "releases");
-  const { directory } = releaseTree("293a588c", parent);
+  const [directory, target] = [release.task.previous!, "/opt/previous"];
   release.kubelet.images.set("moldau:previous", {
-    command: ["node", join(directory, "apps/standalone/dist/standalone.cjs")],
-    mounts: [parent, realpathSync(join(root, "node_modules"))].map((path) => ({
-      source: path,
-      target: path,
-      readOnly: true,
-    })),
+    command: ["node", join(target, "apps/cli/bin/moldau.cjs")],
+    mounts: [{ source: directory, target, readOnly: true }],
   });
   await release.applySecrets();
   await sh(

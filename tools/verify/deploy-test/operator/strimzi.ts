@@ -37,7 +37,7 @@ export async function replaceDefinitions(release: Release): Promise<void> {
   await replace(release, replaced!);
 }
 
-/** The chart of release 0.5 has stored no list of its definitions. */
+/** Strimzi replaces this one while the last release's chart is installed. */
 export function replaceEarlierDefinition(release: Release): Promise<void> {
   return replace(release, replacedEarlier!);
 }

@@ -21,6 +21,8 @@ export interface Task {
   readonly step: string;
   /** For the part `kubelets`: the archives of its images, and the cgroups below which its machines run. */
   readonly machines?: { readonly archives: readonly string[]; readonly cgroups: readonly string[] };
+  /** For the part `operator`: the tree of the last release, which cannot be built without a network. */
+  readonly previous?: string;
   /** For its files and logs. */
   readonly directory: string;
 }

@@ -52,7 +52,7 @@ function wordsOf(line: string): string[] {
 }
 
 export const codeBlocks: Workload = {
-  grants: () => ({}),
+  grants: {},
   begin({ release, seed, lockstep, patienceMs }) {
     const random = new SeededRandom(seed);
     const [statements, commands] = [statementsOf(release), commandsOf(release)];

@@ -15,11 +15,6 @@ const SOURCE = "copied";
 const BOOKKEEPING = "moldau_copies";
 const SETTINGS_PER_COPY = 4;
 const COPIES_WITH_SETTINGS = 4;
-/** Release 0.6 also needs Delete on the sink's group, although its manual does not say so. */
-const GRANTS_OF_CAPTURES = [
-  "--allow describe-configs,alter-configs,delete --topic copy*",
-  "--allow delete --group connect-copy*",
-];
 
 interface Copy {
   readonly name: string;
@@ -36,15 +31,16 @@ interface Envelope {
 }
 
 export const copies: Workload = {
-  grants: (minor) => ({
+  grants: {
     [USER]: [
       "--allow describe,alter --topic moldau-connect.copy*",
       "--allow read,write,create --topic copy* --topic __debezium-heartbeat.copy*",
       "--allow read --group connect-copy*",
       "--allow read,write,create --topic _moldau-apply",
-      ...(minor >= 6 ? GRANTS_OF_CAPTURES : []),
+      "--allow describe-configs,alter-configs,delete --topic copy*",
+      "--allow delete --group connect-copy*",
     ],
-  }),
+  },
   async begin(context) {
     const { lockstep, databases, seed, isBrief } = context;
     const changes = await databases.drawChanges(lockstep.reference, { seed, isBrief, tables: isBrief ? 2 : 4 });

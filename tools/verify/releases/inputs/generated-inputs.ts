@@ -5,7 +5,7 @@ import { codeBlocks } from "./code-blocks";
 import { copies } from "./copies";
 import { type Run, runHistories, type Workload } from "./histories";
 import { queries } from "./queries";
-import { compareTutorial } from "./tutorials";
+import { compareTutorials } from "./tutorials";
 import { views } from "./views";
 
 export const GENERATED_KINDS = ["queries", "views", "copies", "code-blocks", "client-calls", "tutorials"] as const;
@@ -30,7 +30,7 @@ export class GeneratedInputs {
   async compare(kind: GeneratedKind): Promise<Comparison> {
     const { run, selected } = this;
     if (kind === "client-calls") return compareClientCalls(run);
-    if (kind === "tutorials") return compareTutorial(run);
+    if (kind === "tutorials") return compareTutorials(run);
     if (kind === "code-blocks") return (await runHistories(run, new Map([[kind, codeBlocks]]))).get(kind)!;
     this.shared ??= runHistories(
       run,

@@ -1,7 +1,7 @@
 // Runs workloads on three sites. One stays on the release, and the other two alternate between the release and the candidate.
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Comparison, formerEnvironment } from "../comparison";
+import type { Comparison } from "../comparison";
 import type { Tree } from "../releases";
 import { Databases } from "./databases";
 import { BEFORE_UPGRADE, Lockstep } from "./lockstep";
@@ -10,8 +10,6 @@ import { type Installation, PASSWORD, Site } from "./site";
 export interface Run {
   readonly release: Tree;
   readonly candidate: Tree;
-  /** 5 for release 0.5. */
-  readonly minor: number;
   readonly seed: number;
   readonly isBrief: boolean;
   readonly patienceMs: number;
@@ -26,7 +24,7 @@ export interface Context extends Run {
 
 export interface Workload {
   /** For each user, the arguments of `moldau acl add` for the least permissions that the release's manual grants. */
-  grants(minor: number): Readonly<Record<string, readonly string[]>>;
+  readonly grants: Readonly<Record<string, readonly string[]>>;
   /** Draws the inputs. The sites run when this is called, and restart between the rounds. */
   begin(context: Context): Promise<Rounds>;
 }
@@ -36,17 +34,15 @@ export interface Rounds {
   close?(): Promise<void>;
 }
 
-function historiesOf({ release, candidate, minor }: Run): Installation[][] {
+function historiesOf({ release, candidate }: Run): Installation[][] {
   const released = (state: string) => ({ tree: release, state });
-  // What a release has stored keeps its behavior without the variable. Only new workloads may need it.
-  const env = formerEnvironment(minor);
   return [
     [released("on the release"), released("on the release"), released("on the release")],
     [released(BEFORE_UPGRADE), { tree: candidate, state: "after the upgrade" }, released("after the rollback")],
     [
-      { tree: candidate, env, state: "new on the candidate" },
+      { tree: candidate, state: "new on the candidate" },
       released("new, after the rollback"),
-      { tree: candidate, env, state: "new, after the second upgrade" },
+      { tree: candidate, state: "new, after the second upgrade" },
     ],
   ];
 }
@@ -67,11 +63,11 @@ export async function runHistories<Kind extends string>(
   const begun = new Map<Kind, Rounds>();
   const failed = new Set<Kind>();
   try {
-    // A cluster that the candidate has created is finalized, so the release creates all of them.
+    // The sites start from copies of one cluster, so that users and permissions are created once.
     await createCluster(
       reference,
       histories[0]![0]!,
-      [...workloads.values()].flatMap((each) => Object.entries(each.grants(run.minor))),
+      [...workloads.values()].flatMap((each) => Object.entries(each.grants)),
     );
     for (const { data } of others) cpSync(reference.data, data, { recursive: true });
     for (let round = 0; round < rounds; round++) {

@@ -21,12 +21,12 @@ const analyst = new SqlUser("analyst");
 const DIGITS = 11;
 
 export const queries: Workload = {
-  grants: () => ({
+  grants: {
     [analyst.name]: [
       "--allow read --topic orders-topic --topic shipments-topic --topic items-topic --topic stocks-topic",
       "--allow read,write,create --topic Q* --topic COPIED_*",
     ],
-  }),
+  },
   begin: (context) => Promise.resolve(new Queries(context)),
 };
 

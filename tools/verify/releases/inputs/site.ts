@@ -27,7 +27,6 @@ type Service = (typeof SERVICES)[number];
 /** What runs on a site during one round. */
 export interface Installation extends Side {
   readonly tree: Tree;
-  readonly env?: Record<string, string> | undefined;
 }
 
 export interface CommandResult {
@@ -169,7 +168,7 @@ export class Site implements Side {
     const own = { PATH: process.env["PATH"], HOME: this.folder, MOLDAU_ADMIN: `http://127.0.0.1:${this.ports.admin}` };
     return {
       cwd: this.folder,
-      env: { ...own, KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest", ...this.installation.env },
+      env: { ...own, KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest" },
     };
   }
 

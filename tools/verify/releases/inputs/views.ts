@@ -16,12 +16,12 @@ const NAME = "captured";
 const FIRST_MARK = 1000;
 
 export const views: Workload = {
-  grants: () => ({
+  grants: {
     [viewer.name]: [
       `--allow describe,alter --topic moldau-connect.${NAME}`,
       `--allow read,write,create --topic ${NAME}.* --topic V*`,
     ],
-  }),
+  },
   async begin(context) {
     const { lockstep, databases, seed, isBrief } = context;
     const changes = await databases.drawChanges(lockstep.reference, { seed: -seed, isBrief, tables: isBrief ? 1 : 2 });

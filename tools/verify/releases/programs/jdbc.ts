@@ -25,12 +25,12 @@ const VALUES: Record<string, [type: string, value: unknown]> = {
 /** By the end of the name of a sink, its topic and its table: whether it has `auto.evolve`. */
 const SINKS = { fixed: false, evolving: true };
 
-export async function createJdbcSinks(prefix: string): Promise<void> {
+export async function createJdbcSinks(): Promise<void> {
   const { bootstrap, database } = installation;
   if (database === undefined) return;
   const admin = createAdmin({ bootstrap });
   for (const [suffix, evolves] of Object.entries(SINKS)) {
-    const name = `${prefix}_${suffix}`;
+    const name = `stored_${suffix}`;
     await admin.createTopic({ name, partitions: 1 });
     await createSink(name, {
       "connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector",
@@ -51,7 +51,7 @@ export async function createJdbcSinks(prefix: string): Promise<void> {
 }
 
 /** Creates the sinks' tables again, sends each value, and returns the type and the content of its column. */
-export async function observeJdbcSinks(prefix: string, title: string): Promise<Observations> {
+export async function observeJdbcSinks(): Promise<Observations> {
   const { bootstrap, database } = installation;
   if (database === undefined) return {};
   const [client, producer] = [new Client(database), createProducer({ bootstrap })];
@@ -59,7 +59,7 @@ export async function observeJdbcSinks(prefix: string, title: string): Promise<O
   const seen: Observations = {};
   const values = Object.entries(VALUES);
   for (const suffix of Object.keys(SINKS)) {
-    const table = `${prefix}_${suffix}`;
+    const table = `stored_${suffix}`;
     // Whether a table has rows decides about rounding, which must not depend on the size of a batch.
     await client.query(`
       DROP TABLE IF EXISTS ${table} CASCADE;
@@ -72,7 +72,7 @@ export async function observeJdbcSinks(prefix: string, title: string): Promise<O
       (await client.query<object>(`SELECT ${columns} FROM ${table} WHERE id = '${id}'`)).rows[0];
     await until(`${table} has the last record`, async () => (await rowOf("last", "id")) !== undefined);
     for (const [name] of values)
-      seen[`${title} (${suffix}) writes ${name}`] =
+      seen[`a JDBC sink (${suffix}) writes ${name}`] =
         (await rowOf(name, `pg_typeof(${name})::text AS type, ${name}::text AS value`)) ?? "rejected";
   }
   await Promise.all([client.end(), producer.close()]);

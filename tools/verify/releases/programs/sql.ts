@@ -24,9 +24,6 @@ const QUERIES = [
   "SELECT title || name, age > 1 FROM users EMIT CHANGES LIMIT 2",
   "SELECT id FROM sales WHERE quantity NOT IN (3) EMIT CHANGES LIMIT 2",
   "SELECT s.id, u.name FROM sales s JOIN users u ON s.buyer = u.id EMIT CHANGES LIMIT 3",
-];
-
-const QUERIES_WITH_NULL = [
   "SELECT title || name, age > 1 FROM users WHERE id = 'a'",
   "SELECT name FROM users WHERE id = 'a' AND title NOT IN ('Dr ')",
   "SELECT id FROM sales WHERE quantity NOT BETWEEN 0 AND 5",
@@ -34,13 +31,14 @@ const QUERIES_WITH_NULL = [
   "SELECT COUNT(*), SUM(quantity), MAX(quantity) FROM sales WHERE id = 9",
 ];
 
-export async function execute(ksql: string): Promise<void> {
+async function execute(ksql: string): Promise<void> {
   const response = await request("sql", "POST /ksql", { ksql });
   if (!response.ok) throw new Error(await response.text());
 }
 
 /** The types and the rows as text, or the status of an error. */
-export async function select(sql: string, properties: object = { "auto.offset.reset": "earliest" }): Promise<string> {
+async function select(sql: string): Promise<string> {
+  const properties = { "auto.offset.reset": "earliest" };
   const response = await request("sql", "POST /query-stream", { sql: `${sql};`, properties });
   if (!response.ok) return `status ${response.status}`;
   const [header, ...lines] = (await response.text()).trim().split("\n");
@@ -48,18 +46,21 @@ export async function select(sql: string, properties: object = { "auto.offset.re
   return [columnNames, columnTypes, ...lines].join(" ");
 }
 
+export function storeSql(): Promise<void> {
+  return execute(SETUP.replaceAll("NOW_MS", String(Date.now() - 60_000)));
+}
+
 export async function observeSql(): Promise<Observations> {
   const seen: Observations = {};
-  await execute(SETUP.replaceAll("NOW_MS", String(Date.now() - 60_000)));
   await until("the table has the last sale", async () => (await select("SELECT * FROM totals")).includes('["b"'));
   for (const sql of QUERIES) seen[sql] = await select(sql);
-  for (const sql of QUERIES_WITH_NULL) seen[`[nullInPullQueries] ${sql}`] = await select(sql);
+  return seen;
+}
 
-  let first: string | undefined;
-  void select("SELECT id = 'c' FROM users EMIT CHANGES LIMIT 1", {}).then((row) => (first = row));
-  await until("the push query returns a row", async () => {
-    await execute("INSERT INTO users (id, name) VALUES ('c', 'Cy');");
-    return first !== undefined;
-  });
-  return { ...seen, "[pushQueryStart] whether the first row is a change": first };
+/** The count includes the two sales that the release has processed. */
+export async function expectQueryToContinue(): Promise<void> {
+  await execute("INSERT INTO sales VALUES (4, 'a', 1, 1);");
+  await until("the query counts a third sale", async () =>
+    (await select("SELECT orders FROM totals WHERE buyer = 'a'")).endsWith(" [3]"),
+  );
 }

@@ -1,11 +1,12 @@
-// What the other programs have left in a cluster. It is read with the release, and again when this checkout has opened its data.
+// What a user keeps in a cluster. It is read with the release, and again when this checkout has opened its data.
 import { writeFileSync } from "node:fs";
+import { createSink } from "./connect";
 import { createJdbcSinks, observeJdbcSinks } from "./jdbc";
-import { execute, select } from "./sql";
+import { observeSql, storeSql } from "./sql";
 import { installation, moldau, type Observations, prepare, request, until } from "./user";
 
-const { minor, source, isBrief } = installation;
-const MIRRORED = `mirrored-${minor}`;
+const { source } = installation;
+const MIRRORED = "mirrored";
 
 const topicFile = (name: string) =>
   JSON.stringify({
@@ -16,8 +17,12 @@ const topicFile = (name: string) =>
   });
 
 export async function store(): Promise<void> {
-  if (minor >= 3) await createJdbcSinks("stored");
-  if (minor < 4 || isBrief) return;
+  await prepare("topic create lines --partitions 1");
+  await prepare("produce lines", "tea\nrice\n");
+  await prepare("consume lines --group script --offset beginning --count 2");
+  await storeSql();
+  await createSink("printer", { "connector.class": "FileStreamSink" });
+  await createJdbcSinks();
   for (const name of ["kept", "removed"]) writeFileSync(`${name}.yaml`, topicFile(name));
   await prepare("apply -f kept.yaml -f removed.yaml --owner shop --yes");
   await prepare(`topic create ${MIRRORED} --partitions 1 --bootstrap ${source}`);
@@ -25,25 +30,18 @@ export async function store(): Promise<void> {
 }
 
 export async function observeStored(): Promise<Observations> {
-  const sinks = minor < 3 ? {} : await observeJdbcSinks("stored", "a stored JDBC sink");
-  if (isBrief) return sinks;
-  const seen: Observations = { ...sinks, records: await moldau("consume lines --offset beginning --count 2") };
+  const seen: Observations = { ...(await observeJdbcSinks()), ...(await observeSql()) };
+  seen["records"] = await moldau("consume lines --offset beginning --count 2");
   const group = await moldau("group describe script");
   seen["a group's offset"] = /^lines +0 +(\d+)/m.exec(group.output)![1];
-  if (minor < 3) return seen;
-
-  const buyer = `buyer ${process.pid}`;
-  await execute(`INSERT INTO sales VALUES (4, '${buyer}', 1, 1);`);
-  await until("the query continues", async () => (await select("SELECT * FROM totals")).includes(buyer));
-  seen["a query's table"] = await select("SELECT * FROM totals WHERE buyer IN ('a', 'b') ORDER BY buyer");
-  seen["a connector"] = await (await request("connect", "GET /connectors/unreadable/config")).json();
-  if (minor < 4) return seen;
+  seen["a connector"] = await (await request("connect", "GET /connectors/printer/config")).json();
 
   const { status, output } = await moldau("diff -f kept.yaml --owner shop --prune");
   seen["the resources of an owner"] = { status, changes: output.match(/^[-+~] .*/gm) };
-  await prepare(`produce ${MIRRORED} --bootstrap ${source}`, `${buyer}\n`);
+  const value = `process ${process.pid}`;
+  await prepare(`produce ${MIRRORED} --bootstrap ${source}`, `${value}\n`);
   await until("the mirror continues", async () =>
-    (await moldau(`consume ${MIRRORED} --offset beginning --exit`)).output.includes(buyer),
+    (await moldau(`consume ${MIRRORED} --offset beginning --exit`)).output.includes(value),
   );
   seen["a write to a mirrored topic"] = (await moldau(`produce ${MIRRORED}`, "local\n")).status;
   return seen;

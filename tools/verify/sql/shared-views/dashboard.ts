@@ -8,7 +8,7 @@ import { readCommitted } from "../deployment/read-committed";
 
 const WAIT = { timeoutMs: 120_000, intervalMs: 250 };
 const JOINED = "orders o JOIN customers c ON c.id = o.customer_id";
-/** Release 0.5 can run each of them, and each is empty without rows in the tables. */
+/** Each is empty without rows in the tables. */
 const VIEWS = {
   details: `SELECT o.id, o.total, o.placed, c.name FROM ${JOINED}`,
   countries: `SELECT c.country, o.is_paid, COUNT(*) AS n, SUM(o.total) AS total, AVG(o.total) AS mean FROM ${JOINED} GROUP BY 1, 2`,
@@ -36,7 +36,7 @@ export class Dashboard {
   ) {}
 
   /** `avro` are the views whose topics have that format. */
-  async create(connect: ConnectApi, { isCapture = true, avro = [] as string[] } = {}): Promise<void> {
+  async create(connect: ConnectApi, { avro = [] as string[] } = {}): Promise<void> {
     await this.postgres.query(`
       CREATE TABLE customers (id int PRIMARY KEY, name text, country text);
       CREATE TABLE orders (id int PRIMARY KEY, customer_id int, total numeric(10, 2), weight float8, is_paid boolean, placed timestamptz);
@@ -47,15 +47,10 @@ export class Dashboard {
         .map(([name, select]) => `CREATE VIEW ${name} AS ${select};`)
         .join("")}`);
     const { host, port, user, password } = this.postgres;
-    const compacted = {
-      "topic.creation.default.partitions": 1,
-      "topic.creation.default.replication.factor": 1,
-      "topic.creation.default.cleanup.policy": "compact",
-    };
     await connect.put("shop", {
       "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
       ...{ "database.hostname": host, "database.port": port, "database.user": user, "database.password": password },
-      ...{ "database.dbname": "postgres", "topic.prefix": "shop", ...(isCapture ? { capture: true } : compacted) },
+      ...{ "database.dbname": "postgres", "topic.prefix": "shop", capture: true },
     });
     for (const table of ["customers", "orders"]) {
       const ksql = `CREATE TABLE ${table} WITH (KAFKA_TOPIC='shop.public.${table}', CHANGE_FORMAT='debezium');`;

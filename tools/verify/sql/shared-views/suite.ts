@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { createAdmin } from "@moldau/client";
-import { bundleOf, freePort, launcher, Program, startLocalCluster } from "../../../support/cluster";
+import { bundleOf, freePort, Program, startLocalCluster } from "../../../support/cluster";
 import { ConnectApi } from "../../../support/connect/connect-api";
 import { startMoldauWorker } from "../../../support/connect/moldau-worker";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { argumentsOf, check, describeUnless, includesLong, temporaryFolder } from "../../../support/suites";
-import { hasCommit, releases, releaseTree } from "../../releases/releases";
+import { lacksRelease, releaseTree } from "../../releases/releases";
 import { enterTenant, tenantArguments } from "../../tenants/in-tenant";
 import { ServerProcess } from "../deployment/server-process";
 import { Site } from "../view-copies/site";
@@ -15,8 +15,6 @@ import { Dashboard } from "./dashboard";
 
 argumentsOf("npm run verify -- sql shared-views [--brief]", {});
 
-/** The releases whose views have changelogs. */
-const MINORS = [5, 6];
 const config = {
   "group.initial.rebalance.delay.ms": 0,
   "offsets.topic.num.partitions": 2,
@@ -33,10 +31,10 @@ async function withCleanUp<T>(work: (defer: (step: () => Promise<unknown>) => vo
   }
 }
 
-function upgradeFrom(minor: number): Promise<string> {
+function upgrade(): Promise<string> {
   return withCleanUp(async (defer) => {
     const folder = temporaryFolder("shared-views");
-    const { directory } = releaseTree(releases[minor - 1]!, folder);
+    const { directory } = releaseTree();
     const postgres = await PostgresServer.start();
     defer(() => postgres.stop());
     const port = await freePort();
@@ -53,23 +51,18 @@ function upgradeFrom(minor: number): Promise<string> {
     defer(() => admin.close());
     const dashboard = new Dashboard(postgres, admin, await released.serviceUrl("sql"));
     const connect = new ConnectApi(await released.serviceUrl("connect"));
-    await dashboard.create(connect, { isCapture: minor > 5, avro: ["countries", "amounts"] });
+    await dashboard.create(connect, { avro: ["countries", "amounts"] });
+    await dashboard.untilShared();
     await dashboard.change();
     const stored = await dashboard.records();
     await released.stop();
 
-    const { bootstrap } = await start();
-    await dashboard.untilEqual();
+    await start();
+    await dashboard.untilShared();
     assert.deepEqual(await dashboard.records(), stored);
     await dashboard.change();
-    const beforeMove = await dashboard.records();
-    const finalize = Program.node([launcher, "--bootstrap", bootstrap.join(), "cluster", "finalize"]);
-    assert.equal(await finalize.ended, 0, finalize.output);
-    await dashboard.untilShared();
-    assert.deepEqual(await dashboard.records(), beforeMove);
-    await dashboard.change();
     await dashboard.expectToDeleteEveryKey();
-    return `${Object.keys(stored).length} views with ${Object.values(beforeMove).flat().length} records moved without a change`;
+    return `${Object.keys(stored).length} views with ${Object.values(stored).flat().length} records continued without a change`;
   });
 }
 
@@ -87,11 +80,7 @@ async function liveThrough(dashboard: Dashboard, connect: ConnectApi, kill: () =
 }
 
 describeUnless(!findPostgres() && "PostgreSQL is not installed")("shared-views", () => {
-  for (const minor of includesLong ? MINORS : MINORS.slice(-1))
-    describeUnless(!hasCommit(releases[minor - 1]!) && "this clone has no such commit; run git fetch --unshallow")(
-      `release 0.${minor}`,
-      () => check("its views move to the graph", () => upgradeFrom(minor)),
-    );
+  describeUnless(lacksRelease())("the last release", () => check("its views continue", upgrade));
 
   check("a tenant", () =>
     withCleanUp(async (defer) => {

@@ -1,19 +1,16 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaStreams } from "@moldau/streams";
 import { build } from "esbuild";
-import { entryOf, hasCommit, releaseTree } from "../../releases/releases";
+import { entryOf, lacksRelease, LAST_RELEASE, releaseTree } from "../../releases/releases";
 import type { JavaPrograms } from "../java-programs";
 import { buildTopology } from "../scenario/build-topology";
 import { APPLICATION_ID } from "../scenario/scenario";
 import { APPLICATION, generateInput, OUTPUTS } from "./scenario";
 import { type TestCluster, withTestCluster } from "./test-cluster";
-
-/** The first release with Streams. */
-const RELEASE = "2e6674d7";
 
 interface Predecessor {
   readonly name: string;
@@ -24,7 +21,7 @@ interface Predecessor {
 }
 
 /**
- * Returns whether an application that Java or a release starts, and this checkout continues, has the results of one that Java runs alone.
+ * Returns whether an application that Java or the last release starts, and this checkout continues, has the results of one that Java runs alone.
  * With `inTenant`, the former runs inside a tenant.
  */
 export async function checkContinuation({ options }: JavaPrograms, { inTenant = false } = {}): Promise<boolean> {
@@ -38,9 +35,9 @@ export async function checkContinuation({ options }: JavaPrograms, { inTenant = 
       await run(java, cluster, join(root, "uninterrupted"));
       return cluster.results();
     });
-    if (!hasCommit(RELEASE)) console.log(`SKIPPED: the repository lacks release ${RELEASE}`);
+    if (lacksRelease()) console.log(`SKIPPED the last release: ${lacksRelease()}`);
     let hasPassed = true;
-    for (const predecessor of hasCommit(RELEASE) ? [java, await buildRelease(root)] : [java]) {
+    for (const predecessor of lacksRelease() ? [java] : [java, await buildRelease(root)]) {
       const { halfway, actual, restored } = await withTestCluster(
         async (cluster) => {
           // Both use one state directory, as they would on the same machine.
@@ -69,7 +66,9 @@ export async function checkContinuation({ options }: JavaPrograms, { inTenant = 
 }
 
 async function buildRelease(root: string): Promise<Predecessor> {
-  const tree = releaseTree(RELEASE, root);
+  const tree = releaseTree();
+  // The bundle loads its native packages from here.
+  symlinkSync(join(tree.directory, "node_modules"), join(root, "node_modules"), "junction");
   const outfile = join(root, "application.cjs");
   await build({
     entryPoints: [join(__dirname, "application.ts")],
@@ -77,12 +76,12 @@ async function buildRelease(root: string): Promise<Predecessor> {
     bundle: true,
     platform: "node",
     conditions: ["@moldau/source"],
-    alias: { "@moldau/streams": entryOf(tree, "streams")! },
+    alias: { "@moldau/streams": entryOf(tree, "streams") },
     supported: { "dynamic-import": false },
     external: ["lmdb", "koffi", "snappy", "@opentelemetry/api"],
     logLevel: "error",
   });
-  return { name: RELEASE, command: process.execPath, argsOf: (...args) => [outfile, ...args], leavesState: true };
+  return { name: LAST_RELEASE, command: process.execPath, argsOf: (...args) => [outfile, ...args], leavesState: true };
 }
 
 async function run({ name, command, argsOf }: Predecessor, cluster: TestCluster, stateDir: string): Promise<void> {

@@ -1,7 +1,7 @@
-import { existsSync, readFileSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { build, type Plugin } from "esbuild";
-import { entryOf, extractRelease } from "../../releases/releases";
+import { entryOf, releaseTree } from "../../releases/releases";
 
 const root = join(__dirname, "../../../..");
 
@@ -18,21 +18,28 @@ export const directoriesInMemory: Plugin = {
 
 /** Returns the path of the model test's program. */
 export function bundleModel(directory: string): Promise<string> {
-  return bundle(directory, "main.ts", "model.cjs", {});
+  return bundle("main.ts", { outfile: join(directory, "model.cjs"), tree: root, alias: {} });
 }
 
-/** Puts the library of a release beside that program. */
-export function bundleRelease(directory: string, commit: string): Promise<string> {
-  return bundle(directory, "library.ts", "release.cjs", {
-    "@moldau/streams": entryOf(extractRelease(commit, directory), "streams")!,
+/** Puts the library of the last release below that program. */
+export function bundleRelease(directory: string): Promise<string> {
+  const release = releaseTree();
+  return bundle("library.ts", {
+    outfile: join(directory, "release/library.cjs"),
+    tree: release.directory,
+    alias: { "@moldau/streams": entryOf(release, "streams") },
   });
 }
 
-async function bundle(directory: string, entry: string, name: string, alias: Record<string, string>): Promise<string> {
-  const modules = join(directory, "node_modules");
-  if (!existsSync(modules)) symlinkSync(join(root, "node_modules"), modules, "junction");
-  const { dependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { dependencies: object };
-  const outfile = join(directory, name);
+/** The bundle loads its native packages from `tree`. */
+async function bundle(
+  entry: string,
+  { outfile, tree, alias }: { outfile: string; tree: string; alias: Record<string, string> },
+): Promise<string> {
+  mkdirSync(dirname(outfile), { recursive: true });
+  const modules = join(dirname(outfile), "node_modules");
+  if (!existsSync(modules)) symlinkSync(join(tree, "node_modules"), modules, "junction");
+  const { dependencies } = JSON.parse(readFileSync(join(tree, "package.json"), "utf8")) as { dependencies: object };
   await build({
     entryPoints: [join(__dirname, entry)],
     alias,

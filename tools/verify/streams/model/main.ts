@@ -85,7 +85,7 @@ if (values.help || ![from, seeds, seed ?? "1"].every((each) => /^[1-9]\d*$/.test
   process.exit(values.help ? 0 : 2);
 }
 const release = values.upgrade
-  ? (createRequire(__filename)(`${__dirname}/release.cjs`) as { library: Library }).library
+  ? (createRequire(__filename)(`${__dirname}/release/library.cjs`) as { library: Library }).library
   : undefined;
 const draw = release ? drawUpgrade : drawPlan;
 const run = seed === undefined ? runMany(Number(from), Number(seeds)) : explain(Number(seed), values.shrink === true);

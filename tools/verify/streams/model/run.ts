@@ -3,13 +3,12 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { releases } from "../../releases/releases";
 import { bundleModel, bundleRelease } from "./bundle";
 
 const directory = mkdtempSync(join(tmpdir(), "moldau-streams-model-"));
 void bundleModel(directory)
   .then(async (program) => {
-    if (process.argv.includes("--upgrade")) await bundleRelease(directory, releases.at(-1)!);
+    if (process.argv.includes("--upgrade")) await bundleRelease(directory);
     process.exitCode =
       spawnSync(process.execPath, [program, ...process.argv.slice(2)], { stdio: "inherit" }).status ?? 1;
   })

@@ -28,19 +28,16 @@ export class Platform {
   private constructor(
     readonly cluster: LocalCluster,
     private readonly site: Site,
-    private readonly program: string,
   ) {}
 
   static async start(
     site: Site,
     args: readonly string[] = [],
-    { program = launcher, data = mkdtempSync(join(site.directory, "data-")) } = {},
+    { data = mkdtempSync(join(site.directory, "data-")) } = {},
   ): Promise<Platform> {
     const files = join(site.directory, "files");
     mkdirSync(files, { recursive: true });
     const cluster = await startLocalCluster({
-      // A restore watches the bucket of release 2e6674d7 for 100 seconds.
-      readyTimeoutMs: 180_000,
       data,
       args: [
         ...site.options,
@@ -60,9 +57,9 @@ export class Platform {
         "transaction.state.log.num.partitions": 2,
         "share.coordinator.state.topic.num.partitions": 2,
       },
-      launch: (all) => Program.node([program, ...all], { env: { PATH: process.env.PATH, ...site.env } }),
+      launch: (all) => Program.node([launcher, ...all], { env: { PATH: process.env.PATH, ...site.env } }),
     });
-    return new Platform(cluster, site, program);
+    return new Platform(cluster, site);
   }
 
   private get client() {
@@ -81,7 +78,7 @@ export class Platform {
       MOLDAU_SQL_SERVER: await this.cluster.serviceUrl("sql"),
       MOLDAU_CONNECT: await this.cluster.serviceUrl("connect"),
     };
-    const script = `moldau() { "${process.execPath}" "${this.program}" "$@"; }\n${line}`;
+    const script = `moldau() { "${process.execPath}" "${launcher}" "$@"; }\n${line}`;
     const options = { cwd: directory, env: { PATH: process.env.PATH, HOME: directory, ...env, ...addresses } };
     return (await promisify(execFile)("sh", ["-c", script], options)).stdout;
   }

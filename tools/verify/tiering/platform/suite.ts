@@ -5,16 +5,12 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RestoreReport } from "@moldau/cluster-bucket";
 import { eventually } from "../../../support/cluster";
-import { describeUnless, includesLong } from "../../../support/suites";
-import { hasCommit, releaseTree } from "../../releases/releases";
 import { Bucket, describeWithMinio } from "../tiered-cluster";
 import { PATIENCE, Platform, range, type Site } from "./platform";
 
 type Report = Pick<RestoreReport, "workloads" | "rebuilds">;
 
-/** The first release with tiered storage, SQL and Connect. */
-const RELEASE = "2e6674d7";
-const [CLICKS, VISITS] = ["CTAS_ALL_CLICKS_0", "CTAS_ALL_VISITS_1"];
+const CLICKS = "CTAS_ALL_CLICKS_0";
 const SLOWLY = { ...PATIENCE, intervalMs: 5000 };
 const root = mkdtempSync(join(tmpdir(), "moldau-platform-"));
 afterAll(() => rmSync(root, { recursive: true, force: true, maxRetries: 5 }));
@@ -164,41 +160,5 @@ describeWithMinio("a platform", (minio) => {
     await expectCounting(restored, 30);
     await restored.expectExported("second", range(0, 10));
     await restored.expectJobs(range(5, 10));
-  });
-
-  if (!includesLong) return;
-  describeUnless(!hasCommit(RELEASE) && `this clone lacks ${RELEASE}`)(`of release ${RELEASE}`, () => {
-    test("its bucket and its snapshot open, and their unproven state can be accepted", async () => {
-      const site = siteOf(new Bucket(minio(), "release"));
-      const program = join(releaseTree(RELEASE, join(root, "releases")).directory, "apps/cli/bin/moldau.cjs");
-      // That release cannot upload on demand.
-      await using former = await Platform.start(site, ["-o", "moldau.log.remote.upload.interval.ms=0"], { program });
-      await former.fill();
-      await former.shell("moldau backup backup");
-      await eventually(
-        async () =>
-          assert.match(
-            await former.shell(`moldau bucket preview ${site.options.join(" ")}`),
-            /connect-offsets +\d+ +copy +0 +[1-9]/,
-          ),
-        SLOWLY,
-      );
-      await assert.rejects(Platform.start(site, ["--restore"]), /is still writing/);
-      await former.cluster.stop();
-
-      async function accept(platform: Platform, report: Report): Promise<void> {
-        await platform.expectConnectorsStopped();
-        for (const { resume } of report.workloads!) await platform.shell(resume!);
-        await expectCounting(platform, 30);
-        await platform.expectJobs(range(5, 10));
-        await platform.cluster.stop("SIGKILL");
-      }
-      await using fromBucket = await Platform.start(site, ["--restore"]);
-      const report = await reportOf(fromBucket, "bucket report", site);
-      expectProblems(report, [CLICKS, VISITS, "counter", "feed", "export"]);
-      await accept(fromBucket, report);
-      await using fromBackup = await Platform.start(siteOf(new Bucket(minio(), "later"), site.directory));
-      await accept(fromBackup, await reportOf(fromBackup, "restore backup"));
-    });
   });
 });
