@@ -10,7 +10,6 @@ import { fakeTerminal } from "../testing/fake-terminal";
 type Keys = Record<string, string>;
 
 const [POSTGRES, MYSQL] = ["postgresql://app@db/shop", "mysql://app@db/shop"];
-const FORMER = { MOLDAU_COMPATIBILITY: "0.5" };
 const ADDED_KEYS = /capture|source\.connector|propagate|source\.types|isolate/;
 
 const stored = new Map<string, Keys>();
@@ -44,16 +43,16 @@ const worker = createServer((request, response) => {
   });
 });
 
-async function moldau(args: string[], env: Keys = {}, files: Keys = {}) {
+async function moldau(args: string[], files: Keys = {}) {
   const MOLDAU_CONNECT = `127.0.0.1:${(worker.address() as AddressInfo).port}`;
-  const terminal = fakeTerminal(new FakeCluster(), { env: { MOLDAU_CONNECT, ...env }, files });
+  const terminal = fakeTerminal(new FakeCluster(), { env: { MOLDAU_CONNECT }, files });
   const exitCode = await run(args, terminal);
   return { exitCode, out: terminal.out().toString(), err: terminal.err() };
 }
 
-async function copy(options: string, { source = POSTGRES, env = {} as Keys, files = {} as Keys } = {}) {
+async function copy(options: string, { source = POSTGRES, files = {} as Keys } = {}) {
   const words = ["connect", "copy", source, "postgresql://app@dw/reports", "--name", "c", "--no-wait"];
-  const result = await moldau([...words, ...(options.match(/\S+/g) ?? [])], env, files);
+  const result = await moldau([...words, ...(options.match(/\S+/g) ?? [])], files);
   expect(result).toMatchObject({ exitCode: 0 });
   return result;
 }
@@ -86,7 +85,7 @@ it.each([
   ["errors.tolerance", "none", POSTGRES],
   ["topic.creation.default.retention.ms", "-1", POSTGRES],
   ["provide.cascade.metadata", "false", MYSQL],
-])("creates and prints a capture with %s=%s, as release 0.6 did, and warns", async (key, value, source) => {
+])("creates and prints a capture with %s=%s, and warns", async (key, value, source) => {
   const options = `--source-config ${key}=${value}`;
   expect((await copy(options, { source })).err).toContain(`the source is a capture, which overrides ${key}`);
   expect(isCapture()).toBe(true);
@@ -123,33 +122,38 @@ it("warns of a key that an existing capture overrides", async () => {
   expect((await copy("--source-config skipped.operations=t")).err).toContain("overrides skipped.operations");
 });
 
-it("creates the connectors of release 0.5 with MOLDAU_COMPATIBILITY=0.5", async () => {
-  await copy("", { env: FORMER });
-  expect(JSON.stringify([...stored])).not.toMatch(ADDED_KEYS);
+/** Stores a copy that is no capture, and lacks the keys that release 0.6 added to the plan. */
+async function storeCopyOfRelease05() {
+  await copy("--source-config capture=false");
+  for (const [name, config] of stored)
+    stored.set(name, Object.fromEntries(Object.entries(config).filter(([key]) => !ADDED_KEYS.test(key))));
+}
+
+it("creates a source with truncate events and without tombstones with capture=false", async () => {
+  await copy("--source-config capture=false");
   expect(stored.get("c-source")).toMatchObject({ "skipped.operations": "none", "tombstones.on.delete": "false" });
+  expect(stored.get("c-sink")).not.toHaveProperty(["source.connector"]);
 });
 
-it.each([
-  [FORMER, {}],
-  [{}, FORMER],
-])("a copy that was created with %j keeps its form with %j", async (first, second) => {
-  const files: Keys = {};
-  await copy("--print resources", { env: first, files });
-  const printed = { ...files };
-  isReachable = false;
-  await copy("--print resources", { env: second, files });
-  expect(files).toEqual(printed);
+it("keeps the form of a stored copy, also in the files that it replaces", async () => {
+  await storeCopyOfRelease05();
+  const before = structuredClone([...stored]);
+  await copy("");
+  expect([...stored]).toEqual(before);
 
-  isReachable = true;
-  await copy("", { env: first });
-  await copy("", { env: second });
-  expect((await copy("--print", { env: second })).out).toBe(Object.values(printed).join("---\n"));
+  const files: Keys = {};
+  await copy("--print resources", { files });
+  const printed = { ...files };
+  expect(Object.values(printed).join()).not.toMatch(ADDED_KEYS);
+  isReachable = false;
+  await copy("--print resources", { files });
+  expect(files).toEqual(printed);
 });
 
 it("prints a capture for a copy that was adopted, and keeps the types of its columns", async () => {
-  await copy("", { env: FORMER });
+  await storeCopyOfRelease05();
   expect((await adopt()).exitCode).toBe(0);
-  const { out } = await copy("--print", { env: FORMER });
+  const { out } = await copy("--print");
   expect(out).toMatch(/capture: "true"[^]*source\.connector: c-source/);
   expect(out).not.toContain("source.types.enabled");
 });
@@ -176,8 +180,8 @@ it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled
   },
 );
 
-it("still tells a script that a copy of release 0.5 can be adopted", async () => {
-  await copy("", { env: FORMER });
+it("does not remove a copy that can be adopted, and names that command", async () => {
+  await storeCopyOfRelease05();
   const { exitCode, err } = await moldau(["capture", "remove", "c"]);
   expect([exitCode, stored.size]).toEqual([1, 2]);
   expect(err).toContain("moldau capture adopt c-source");

@@ -1,6 +1,7 @@
+import { createAdmin, createProducer } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
-import { doubled, events, running } from "./testing/recording-runtime";
+import { doubled, events, running, taskConfigs } from "./testing/recording-runtime";
 import { startTestWorker, type Status, type TestWorker, untilStates } from "./testing/start-test-worker";
 
 jest.mock("@moldau/connect-tasks", () => ({
@@ -66,6 +67,37 @@ it("never shows the states of the previous configuration after a change", async 
   await call("PATCH /connectors/u/config", { other: "value" });
   await untilStates(call, "u", "RUNNING RUNNING");
   expect(takeEvents()).toEqual(["start u-0", "stop u-0"]);
+});
+
+it("converts a stored sink of release 0.4, and keeps its keys when a user sends the former file", async () => {
+  const file = { name: "old", "connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector", "tasks.max": "1" };
+  const converted = { ...file, "coercion.enabled": "true", "raw.encodings.enabled": "true" };
+  await using admin = createAdmin({ bootstrap: cluster.bootstrap });
+  await using producer = createProducer({ bootstrap: cluster.bootstrap });
+  for (const name of ["stored-configs", "stored-status"])
+    await admin.createTopic({ name, partitions: 1, configs: { "cleanup.policy": "compact" } });
+  for (const [topic, key, value] of [
+    ["stored-configs", "connector-old", { properties: file }],
+    ["stored-configs", "task-old-0", { properties: file }],
+    ["stored-configs", "commit-old", { tasks: 1 }],
+    ["stored-status", "status-connector-old", { state: "UNASSIGNED", version: "0.4.0" }],
+  ] as const)
+    await producer.send({ topic, key, value: JSON.stringify(value) });
+
+  const first = await start({ "group.id": "stored" });
+  await eventually(async () =>
+    expect((await first.call("GET /connectors/old/tasks")).body).toMatchObject([{ config: converted }]),
+  );
+  await untilStates(first.call, "old", "RUNNING RUNNING");
+  expect((await taskConfigs.get("old-0")!()).properties).toMatchObject(converted);
+  await first.close();
+
+  // The status now has another version, so only the connector's record can keep the keys.
+  const { call, logLines } = await start({ "group.id": "stored" });
+  await untilStates(call, "old", "RUNNING RUNNING");
+  expect((await call("PUT /connectors/old/config", file)).body).toMatchObject({ config: converted });
+  expect(logLines.join()).toContain("raw.encodings.enabled stays true");
+  expect(logLines.join()).not.toContain("converted the connector");
 });
 
 it("fences the producers of earlier tasks before new ones start", async () => {

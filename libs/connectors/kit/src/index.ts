@@ -5,7 +5,6 @@ export * from "./copies-table";
 export * from "./database-tls";
 export { forEachLimited } from "@moldau/timers";
 export * from "./connector-http";
-export * from "./former-defaults";
 export * from "./generated-fields";
 export * from "./logical-values";
 export * from "./sockets";

@@ -67,6 +67,14 @@ const formatKeys = {
     documentation: "How decimal numbers with a schema are written in JSON. Query engines need `NUMERIC`.",
   },
   "logical.types": { ...logicalTypesKey["logical.types"], group: "Format" },
+  "raw.encodings.enabled": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    group: "Format",
+    documentation:
+      "With `logical.types=auto`, new Avro and Parquet folders are not converted either. A converted folder stays converted.",
+  },
   "variable.decimal.scale": {
     type: "int",
     default: 20,

@@ -1,6 +1,6 @@
 // What the three connectors do with an open store.
 import type { Context, SinkContext, SinkTask, TopicPartition } from "@moldau/connect";
-import { forEachLimited, keepsFormerDefault, withoutPlaceholders } from "@moldau/connectors-kit";
+import { forEachLimited, withoutPlaceholders } from "@moldau/connectors-kit";
 import type { Sink } from "./commit/partition-writer";
 import { Rotation } from "./commit/rotation";
 import type { SinkConfig } from "./config";
@@ -20,14 +20,13 @@ export async function sinkOf(
     connectorName,
     log,
     endOffsetOf,
-    properties,
-  }: Pick<SinkContext<SinkConfig>, "config" | "properties" | "connectorName" | "log" | "endOffsetOf">,
+  }: Pick<SinkContext<SinkConfig>, "config" | "connectorName" | "log" | "endOffsetOf">,
   { store, namesLastOffset }: Target,
 ): Promise<Sink> {
   const layout = new Layout(config, { connectorName, namesLastOffset });
   const rotation = new Rotation(config, layout);
   const complete = withoutPlaceholders({ config, log });
-  const convertsNewFolders = !keepsFormerDefault("fileTypes", { properties });
+  const convertsNewFolders = !config["raw.encodings.enabled"];
   const contents = await loadContents(config, new FolderTypes(store, layout, { convertsNewFolders }), log);
   return { config, connectorName, store, layout, rotation, complete, log, endOffsetOf, ...contents };
 }

@@ -102,11 +102,11 @@ describe("logical types", () => {
     expect([areTyped(store), warnings]).toEqual([[true, true], []]);
   });
 
-  it("converts no new folder for a connector of release 0.4, but continues a converted one", async () => {
-    const former = { ...AVRO, "moldau.compatibility": "0.4" };
-    const [fresh, converted] = [await setUp(former), await setUp(AVRO)];
+  it("converts no new folder with raw.encodings.enabled, but continues a converted one", async () => {
+    const raw = { ...AVRO, "raw.encodings.enabled": true };
+    const [fresh, converted] = [await setUp(raw), await setUp(AVRO)];
     for (const { write } of [fresh, converted]) await write([recordAt(0, timed)], true);
-    await (await startTask(converted.store, former)).write([recordAt(0, { ...timed, partition: 1 })], true);
+    await (await startTask(converted.store, raw)).write([recordAt(0, { ...timed, partition: 1 })], true);
     expect([areTyped(fresh.store), areTyped(converted.store)]).toEqual([[false], [true, true]]);
   });
 

@@ -22,3 +22,7 @@ export function targetStateRecord(connector: string, state: "STARTED" | "PAUSED"
 export function taskCommitRecord(connector: string, tasks: number): ConfigRecord {
   return { key: ConnectConfigKey.commit + connector, value: JSON.stringify({ tasks }) };
 }
+
+/** Keys of sinks that a worker may add to a stored configuration, and then keeps when a replacement omits them. */
+export const COERCION_KEY = "coercion.enabled";
+export const RAW_ENCODINGS_KEY = "raw.encodings.enabled";

@@ -180,7 +180,7 @@ export const sinkChecks: Checks<Subject> = {
     ];
     const strict = await open(db, { "auto.evolve": false });
     await strict.put(records.slice(0, 1)).finally(() => strict.close());
-    assert.match(strict.rejected[0]!.error.message, /rounding\.enabled.*MOLDAU_COMPATIBILITY=0\.4/);
+    assert.match(strict.rejected[0]!.error.message, /set rounding\.enabled/);
     const warnings = await warningsOf(db, { "rounding.enabled": true }, records);
     assert.deepEqual(
       warnings.map((line) => /fine\.\w+|widened/.exec(line)?.[0]),
@@ -208,18 +208,18 @@ export const sinkChecks: Checks<Subject> = {
     assert.equal(stored.length, 2);
   },
 
-  async "a connector of release 0.4 changes no column, and another one reports the change"(db) {
+  async "a sink with coercion.enabled changes no column, and another one reports the change"(db) {
     await db.query("CREATE TABLE deadlines (id int PRIMARY KEY, due date)");
     const records = [recordOf("deadlines", 1, { due: [debezium("int64", "time.Timestamp"), 60_000] })];
     const stored = async () => (await rowsOf(db, "SELECT concat(due) AS x FROM deadlines"))[0]!;
     assert.match(
-      (await warningsOf(db, { "moldau.compatibility": "0.4" }, records)).join(),
+      (await warningsOf(db, { "coercion.enabled": true }, records)).join(),
       /converts or rejects values of deadlines\.due/,
     );
     assert.equal(await stored(), "1970-01-01");
     assert.match(
       (await warningsOf(db, {}, records)).join(),
-      /widened the date column due of deadlines.*MOLDAU_COMPATIBILITY=0\.4/,
+      /widened the date column due of deadlines.*set coercion\.enabled/,
     );
     assert.match(await stored(), /^1970-01-01 00:01:00/);
   },

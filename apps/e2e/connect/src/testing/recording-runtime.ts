@@ -7,6 +7,8 @@ export const events: string[] = [];
 export const running = new Set<string>();
 /** The tasks that were started while they were running elsewhere. */
 export const doubled: string[] = [];
+/** The configuration with which each task was last started. */
+export const taskConfigs = new Map<string, TaskOptions["config"]>();
 
 const STOP_MS = 30;
 const plugin: PluginInfo = { name: "Recorded", aliases: [], kind: "source", version: "1", documentation: "", keys: [] };
@@ -25,10 +27,11 @@ export function createRecordingRuntime({ properties }: RuntimeOptions): Partial<
   };
 }
 
-function startTask({ connectorName, taskId, isPaused, onStatus }: TaskOptions): RunningTask {
+function startTask({ connectorName, taskId, isPaused, config, onStatus }: TaskOptions): RunningTask {
   const id = `${connectorName}-${taskId}`;
   if (running.has(id)) doubled.push(id);
   running.add(id);
+  taskConfigs.set(id, config);
   events.push(`start ${id}`);
   const setPaused = (paused: boolean): void => onStatus({ state: paused ? "PAUSED" : "RUNNING" });
   setPaused(isPaused);

@@ -1,6 +1,6 @@
 // Finds the extras: the settings, credentials, quotas and ACLs that a declared resource has in the cluster although no file
 // declares them. `moldau apply` warns about them, and removes them with --exact.
-import { convertersOf, isCapture } from "@moldau/extensions";
+import { COERCION_KEY, convertersOf, isCapture, RAW_ENCODINGS_KEY } from "@moldau/extensions";
 import { aclOf, credentialOf, entityOf } from "./names";
 import { type Difference, type Observed, type Resource, type ResourceName, STATE } from "./resource";
 import { staysWhenUndeclared, isSame, wantedValue } from "./values";
@@ -20,10 +20,11 @@ export const ACCESS_TYPES = ["user", "quota", "acl"] as const;
  */
 export function extraSettings(declared: Resource, observed: Observed, ownedKeys: readonly string[]): Difference[] {
   const { type, implied, sharedKeys = [] } = declared;
-  // The worker chooses and stores the format of a capture.
-  const chosenByWorker = type === "connector" && isCapture(declared.fields) ? convertersOf("avro") : {};
+  // The worker stores the format of a capture, and the keys with which a sink continues its tables and folders.
+  const captureFormat = isCapture(declared.fields) ? Object.keys(convertersOf("avro")) : [];
+  const chosenByWorker = type === "connector" ? [...captureFormat, COERCION_KEY, RAW_ENCODINGS_KEY] : [];
   return Object.keys({ ...observed.fields, ...implied })
-    .filter((key) => !Object.hasOwn(chosenByWorker, key))
+    .filter((key) => !chosenByWorker.includes(key))
     .filter(
       (key) =>
         !ownedKeys.includes(key) && !sharedKeys.includes(key) && !staysWhenUndeclared(type, key) && key !== STATE,

@@ -2,7 +2,7 @@
 // its topics and keeps them equal to their tables. Three rules apply, in this order:
 //   1. If the user's keys select other events than a capture has, the source is not one.
 //   2. A copy that exists keeps its form.
-//   3. A new copy is a capture, unless MOLDAU_COMPATIBILITY selects the defaults of release 0.5, which had no captures.
+//   3. A new copy is a capture.
 import { asCapture, type CaptureFormat, convertersOf, isCapture, overriddenByCapture } from "@moldau/extensions";
 import {
   ignoredByCapture,
@@ -21,8 +21,6 @@ export interface Wishes {
   /** The keys from `--source-config` and `--sink-config`. */
   readonly given: Sides<Keys>;
   readonly format: CaptureFormat | undefined;
-  /** Whether a new copy gets the connectors of release 0.5: no capture, and none of `LATER_KEYS`. */
-  readonly hasFormerDefaults: boolean;
 }
 
 /** The decisions for a copy, together with its existing connectors. */
@@ -33,7 +31,10 @@ export interface Form {
   readonly stored: Sides<Keys | undefined>;
 }
 
-/** The keys of a plan that release 0.5 did not set. They change the events, the types of new columns, and how a sink fails. */
+/**
+ * The keys of a plan that the stored copies of release 0.5 lack. Adding them would change the events, the types of new columns,
+ * and how the sink fails.
+ */
 const LATER_KEYS: Sides<readonly string[]> = {
   source: ["datatype.propagate.source.type"],
   sink: ["source.types.enabled", "errors.isolate.partitions"],
@@ -66,7 +67,7 @@ function sinkKeysAgainstCapture({ plan, given }: Wishes): string[] {
 export function wantsCapture(wishes: Wishes, stored: Keys | undefined): boolean {
   if (wishes.given.source.capture) return isCapture(wishes.given.source);
   if (keysWithOtherEvents(wishes).length > 0) return false;
-  return stored ? isCapture(stored) : !wishes.hasFormerDefaults;
+  return stored === undefined || isCapture(stored);
 }
 
 /** Returns the final configurations. The user's keys take precedence over all others. */
@@ -91,8 +92,8 @@ export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
  * Returns the planned keys, without those of `LATER_KEYS` that an existing connector lacks, so that its behavior does not
  * change.
  */
-function plannedKeys({ plan, hasFormerDefaults }: Wishes, { stored }: Form, side: "source" | "sink"): Config {
+function plannedKeys({ plan }: Wishes, { stored }: Form, side: "source" | "sink"): Config {
   const existing = stored[side];
-  const omitted = LATER_KEYS[side].filter((key) => (existing ? !Object.hasOwn(existing, key) : hasFormerDefaults));
+  const omitted = LATER_KEYS[side].filter((key) => existing && !Object.hasOwn(existing, key));
   return Object.fromEntries(Object.entries(plan[side]).filter(([key]) => !omitted.includes(key))) as Config;
 }

@@ -54,7 +54,7 @@ async function warnOfConflicts(session: Session, wishes: Wishes, isSourceCapture
       session,
       `warning: the source is a capture, which overrides ${keys}; to end that, change it with --print, --source-config capture=false and moldau apply`,
     );
-  else if (!wishes.given.source.capture && !wishes.hasFormerDefaults)
+  else if (!wishes.given.source.capture)
     await note(
       session,
       `warning: with ${keys}, the source is not a capture, so it does not compact and repair its topics`,
@@ -103,7 +103,7 @@ export async function ensureConnectors(session: Session, api: WorkerApi, wishes:
   if (isSourceCapture || !stored.source) await warnOfConflicts(session, wishes, isSourceCapture);
   const existing = stored.source ?? stored.sink;
   const chosen = chosenFormat(wishes);
-  // Programs read the topics of a copy, so JSON stays the default, as in release 0.5.
+  // Programs read the topics of a copy, and JSON needs no registry, so it is the default.
   const configs = configsOf(wishes, {
     isCapture: isSourceCapture,
     format: chosen ?? formatOf(existing?.["value.converter"]),
@@ -136,8 +136,8 @@ export async function ensureConnectors(session: Session, api: WorkerApi, wishes:
 }
 
 /**
- * Throws if the stored connector differs. Planned keys that it lacks are mostly ignored, because an earlier release did not set
- * them.
+ * Throws if the stored connector differs. Planned keys that it lacks are mostly ignored, because a copy that exists keeps its
+ * form.
  */
 function checkSame(stored: Config, config: Config, given: Keys): void {
   const selection = ["table.include.list", "schema.include.list", "exact.schema.enabled"];

@@ -3,7 +3,6 @@
 // same connectors.
 import { join } from "node:path";
 import { parseConfigs, parseDatabaseUrl, plural, type Session, table, usageError } from "@moldau/admin-kit";
-import { usesFormerDefault } from "@moldau/base";
 import type { CaptureFormat } from "@moldau/extensions";
 import { note, untilRead } from "../capture/waiting";
 import { printable } from "../views";
@@ -50,10 +49,7 @@ export async function copy(
     hasExactSchema: options.exactSchema,
   });
   const given = { source: parseConfigs(options.sourceConfig ?? []), sink: parseConfigs(options.sinkConfig ?? []) };
-  // MOLDAU_COMPATIBILITY can select the connectors of release 0.5, whose source does not repair its topics. That release could
-  // not copy into files.
-  const hasFormerDefaults = target.kind !== "files" && usesFormerDefault("copies", env);
-  const wishes = { plan, given, format: options.format, hasFormerDefaults };
+  const wishes = { plan, given, format: options.format };
   if (options.print !== undefined) {
     const folder = options.print === true ? undefined : options.print;
     return print(session, Object.values(await printedConfigs(session, wishes, { url: options.url, folder })), folder);

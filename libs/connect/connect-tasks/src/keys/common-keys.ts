@@ -1,5 +1,5 @@
 // The keys that the worker reads from every connector. Source: ConnectorConfig, SourceConnectorConfig and SinkConnectorConfig.
-import { checkPattern, COMPATIBILITY_RELEASES, topicNameProblem } from "@moldau/base";
+import { checkPattern, topicNameProblem } from "@moldau/base";
 import type { ConfigDefinition, ConfigOf } from "@moldau/connect";
 import type { ConnectorKind, KeyInfo } from "../api";
 import { keysOf } from "./sections";
@@ -105,14 +105,6 @@ export const connectorKeys = {
     default: true,
     group: ERRORS,
     documentation: "Whether dead letters have headers with their origin and their error. A replay needs them.",
-  },
-  "moldau.compatibility": {
-    type: "string",
-    values: COMPATIBILITY_RELEASES,
-    importance: "low",
-    group: COMMON,
-    documentation:
-      "The release whose defaults the connector has. Without it, a connector of 0.4 or earlier keeps those of its release, and others follow the worker's `MOLDAU_COMPATIBILITY`.",
   },
 } as const satisfies ConfigDefinition;
 

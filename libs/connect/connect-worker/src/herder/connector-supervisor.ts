@@ -5,7 +5,7 @@ import type { Properties } from "@moldau/connect";
 import { offsetsTargetOf } from "../offsets-target";
 import { connectorRecord, taskCountRecord, taskRecords } from "../state/config-records";
 import { propertiesOf, type StoredConnector } from "../state/config-state";
-import { releaseOf } from "../state/connector-release";
+import { convertConnector } from "../state/convert-connector";
 import { type State, StatusKey } from "../state/status-state";
 import { Elsewhere, type Leadership } from "./leadership";
 import { Reconciler } from "./reconciler";
@@ -32,8 +32,7 @@ export class ConnectorSupervisor {
     private readonly services: Services,
     private readonly leadership: Leadership,
   ) {
-    // The connector's release is derived from the version in its status, so each status keeps that version until the release is
-    // stored.
+    // `convertConnector` reads the version in the status, so each status keeps it until the conversion is stored.
     this.version = services.store.statuses.connectors.get(name)?.version ?? undefined;
     this.reconciler = new Reconciler(
       () => this.reconcile(),
@@ -64,9 +63,9 @@ export class ConnectorSupervisor {
 
   private async reconcile(): Promise<number | undefined> {
     const connector = this.connector!;
-    // A connector keeps the defaults of the release that created it, so that release is stored in its record first.
-    const release = releaseOf(connector, this.services.store.statuses);
-    if (release !== connector.release) return void (await this.storeRelease(connector, release));
+    const converted = convertConnector(this.services, connector.config);
+    if (converted.release !== connector.release || !isDeepStrictEqual(converted.config, connector.config))
+      return void (await this.storeConversion(connector, converted));
     this.configOffset = connector.revision;
     const plugin = await pluginOf(this.services, connector.config);
     this.version = plugin?.version;
@@ -95,12 +94,19 @@ export class ConnectorSupervisor {
     return dueMs < Infinity && connector.targetState === "STARTED" ? dueMs - performance.now() : undefined;
   }
 
-  /** Stores the release in the connector's record. Reading that record back triggers another `reconcile`. */
-  private storeRelease(connector: StoredConnector, release: string | undefined): Promise<void> {
+  /** Reading the record back triggers another `reconcile`. */
+  private storeConversion(
+    connector: StoredConnector,
+    { config, release }: Pick<StoredConnector, "config" | "release">,
+  ): Promise<void> {
     return this.leadership.change(this.name, async (write) => {
       if (this.isClosed || this.connector !== connector) return;
-      await write([connectorRecord(this.name, connector.config, release)]);
-      this.services.log("info", `the connector ${this.name} keeps the defaults of release ${release}`);
+      await write([connectorRecord(this.name, config, release)]);
+      const changes = [
+        ...Object.keys(config).flatMap((key) => (key in connector.config ? [] : `added ${key}=${config[key]}`)),
+        ...Object.keys(connector.config).flatMap((key) => (key in config ? [] : `removed ${key}`)),
+      ];
+      if (changes.length > 0) this.services.log("info", `converted the connector ${this.name}: ${changes.join(", ")}`);
     });
   }
 

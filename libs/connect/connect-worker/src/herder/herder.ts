@@ -7,7 +7,7 @@ import { levelOf, type Logger, Loggers } from "../loggers";
 import { resolveConfig } from "../security/resolve-config";
 import type { WorkerSettings } from "../settings/worker-settings";
 import type { ConfigEvent } from "../state/config-state";
-import { defaultsOf, withRelease } from "../state/connector-release";
+import { convertConnector } from "../state/convert-connector";
 import { StatusKey } from "../state/status-state";
 import { WorkerStore } from "../state/worker-store";
 import { ConnectorSupervisor } from "./connector-supervisor";
@@ -84,14 +84,8 @@ export class Herder implements Services {
     return this.started === undefined;
   }
 
-  /**
-   * Applies the defaults of the release that created the connector, and replaces references to config providers. @throws
-   * ConfigError
-   */
   resolve(properties: Properties): ResolvedConfig {
-    const stored = this.store.config.connectors.get(properties.name ?? "");
-    const release = stored && defaultsOf(stored, this.store.statuses);
-    const { config, problems } = resolveConfig(withRelease(properties, release), this.settings);
+    const { config, problems } = resolveConfig(convertConnector(this, properties).config, this.settings);
     const [problem] = problems;
     if (problem !== undefined) throw new ConfigError(problem.message, { key: problem.key });
     return config;

@@ -13,6 +13,7 @@
 import { assert } from "@moldau/base";
 import type { RunningTask, TaskStatistics } from "@moldau/connect-tasks";
 import type { StoredConnector } from "../state/config-state";
+import { convertConnector } from "../state/convert-connector";
 import { type State, StatusKey, tablesStatusOf } from "../state/status-state";
 import { parseTaskId, type TaskId } from "../state/task-id";
 import { Reconciler } from "./reconciler";
@@ -89,7 +90,8 @@ export class LocalTask {
   private async start({ tasks, taskGeneration: generation }: StoredConnector): Promise<void> {
     const { services } = this;
     const { runtime, store, statusWriter } = services;
-    const config = tasks[this.task]!;
+    // The conversion precedes `readConfigs`, so that a status from after the leader's conversion comes with its newer tasks.
+    const { config } = convertConnector(services, tasks[this.task]!);
     const plugin = await pluginOf(services, config);
     this.version = plugin?.version;
     this.configOffset = generation;

@@ -17,7 +17,7 @@ export interface Services {
   readonly standbyGate: StandbyGate;
   readonly runtime: TaskRuntime;
   readonly log: Logger;
-  /** Replaces the references to config providers, and adds the release of a stored connector. @throws ConfigError */
+  /** Converts a stored configuration, and replaces its references to config providers. @throws ConfigError */
   resolve(properties: Properties): ResolvedConfig;
 }
 

@@ -7,15 +7,19 @@ import { pluginOf } from "../herder/services";
 import { shareCredentials } from "../security/connector-credentials";
 import { resolveConfig } from "../security/resolve-config";
 import { maskConfig, unmaskConfig } from "../security/secrets";
+import { convertConnector, removedKeyProblems } from "../state/convert-connector";
 import type { Call } from "./call";
 import { captureProblems, withCaptureFormat } from "./capture-config";
 
 export interface Submitted {
   /** The configuration, with the stored secrets in place of masked values. */
   readonly config: Properties;
+  /** The release to store in the connector's record. */
+  readonly release?: string | undefined;
   readonly resolved: ResolvedConfig;
   /** Problems that the plug-in cannot know of. */
   readonly problems: readonly ConfigProblem[];
+  readonly warnings?: readonly ConfigProblem[];
 }
 
 /** Checks that the caller may run this configuration, and completes it. */
@@ -34,9 +38,16 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   // For an administrator, the others keep the worker's credentials, as in Kafka.
   const withCredentials = isAdministrator ? unmasked.config : shareCredentials(unmasked.config, restoredKeys);
   await permissions.requireOwnCredentials(withCredentials, restoredKeys, await pluginOf(herder, withCredentials));
-  const config = await withCaptureFormat(herder, withCredentials);
+  const completed = await withCaptureFormat(herder, withCredentials);
+  const { config, release } = convertConnector(herder, completed);
+  const warnings = Object.keys(config)
+    .filter((key) => !(key in completed))
+    .map((key) => ({
+      key,
+      message: `${key} stays ${config[key]}, so that the sink writes the same values. To change that, set the key.`,
+    }));
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
-  problems.push(...captureProblems(herder, config));
+  problems.push(...removedKeyProblems(herder, given), ...captureProblems(herder, config));
   // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.
   if (/\p{Cc}|^\.\.?$/u.test(name)) {
     problems.push({ key: "name", message: "The name must not be . or .., and must not contain control characters." });
@@ -53,23 +64,29 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
   if ([topics.config.name, topics.status.name].includes(resolved.properties["offsets.storage.topic"] ?? "")) {
     problems.push({ key: "offsets.storage.topic", message: "The workers use this topic for another purpose." });
   }
-  return { config, resolved, problems };
+  return { config, release, resolved, problems, warnings };
 }
 
 /** Validates the configuration and tests its connection. The result shows references instead of provided values. */
-export async function validate({ herder }: Call, { config, resolved, problems }: Submitted): Promise<Validation> {
+export async function validate({ herder }: Call, submitted: Submitted): Promise<Validation> {
+  const { config, resolved, problems, warnings = [] } = submitted;
   const validation = await herder.runtime.validate(resolved, { connect: problems.length === 0 });
   const masked = maskConfig(config, await herder.runtime.secretKeys(resolved.properties));
   const keys = new Map(validation.keys.map((key) => [key.name, key]));
-  for (const { key: name, message } of problems) {
-    const empty: ValidatedKey = { name, value: null, recommendedValues: [], errors: [], warnings: [] };
-    keys.set(name, { ...(keys.get(name) ?? empty), errors: [message] });
-  }
+  const keyOf = (name: string): ValidatedKey =>
+    keys.get(name) ?? { name, value: null, recommendedValues: [], errors: [], warnings: [] };
+  for (const { key, message } of problems) keys.set(key, { ...keyOf(key), errors: [message] });
+  for (const { key, message } of warnings) keys.set(key, { ...keyOf(key), warnings: [message] });
   const shown = [...keys.values()].map((key): ValidatedKey => {
     const given = [key.name, ...(key.definition?.aliases ?? [])].find((name) => Object.hasOwn(config, name));
     return given === undefined ? key : { ...key, value: masked[given]! };
   });
-  return { ...validation, keys: shown, errors: shown.flatMap(({ errors }) => errors) };
+  return {
+    ...validation,
+    keys: shown,
+    errors: shown.flatMap(({ errors }) => errors),
+    warnings: [...validation.warnings, ...warnings.map(({ message }) => message)],
+  };
 }
 
 /** Rejects with Kafka's message, which lists all errors. */

@@ -9,7 +9,6 @@ import { configOf, objectOf, patchOf, settingsBody, withName } from "../http/req
 import { rejectErrors, submit, validate } from "../http/submitted-config";
 import { configView, infoView, statusView } from "../http/views";
 import { connectorRecord, deletionRecords, type TargetState, targetStateRecord } from "../state/config-records";
-import { CURRENT_RELEASE, releaseOf } from "../state/connector-release";
 import { statisticsOf } from "./statistics";
 
 const initialStates: ReadonlyMap<string, TargetState> = new Map([
@@ -135,8 +134,7 @@ async function store(call: Call, write: WriteConfigs, given: Properties, initial
   } else {
     // The state comes first, so that a connector that is created as stopped never starts (KIP-980).
     const state = before === undefined ? [targetStateRecord(name, initialState ?? "STARTED")] : [];
-    const release = before === undefined ? CURRENT_RELEASE : releaseOf(before, herder.store.statuses);
-    await write([...state, connectorRecord(name, submitted.config, release)]);
+    await write([...state, connectorRecord(name, submitted.config, submitted.release)]);
     herder.log("info", `${before === undefined ? "created" : "changed"} the connector ${name}`);
   }
   const info = await infoView(herder, connectors.get(name)!);

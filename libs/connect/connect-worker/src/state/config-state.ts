@@ -6,7 +6,7 @@ import { parseTaskId, type TaskId, taskIdOf } from "./task-id";
 export interface StoredConnector {
   readonly name: string;
   readonly config: Properties;
-  /** The release that created it, if its record names one. */
+  /** The release that its record names. Only `convertConnector` interprets it. */
   readonly release: string | undefined;
   /** The offset of the record with `config`. */
   readonly revision: number;

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import type { StoredRecord } from "@moldau/services-kit";
 import * as records from "./config-records";
 import { ConfigState } from "./config-state";
-import { defaultsOf, withRelease } from "./connector-release";
 import { StatusState } from "./status-state";
 
 function recordsOf(file: string): StoredRecord[] {
@@ -39,27 +38,6 @@ it("writes the same records as Kafka's worker", () => {
     ...records.deletionRecords(name, 0),
   ]).toEqual(kafkas.slice(1));
 });
-
-it.each([
-  [undefined, "0.1.0", "0.3"],
-  [undefined, "0.4.0", "0.4"],
-  [undefined, "0.5.0", undefined],
-  [undefined, "4.4.0", undefined],
-  ["0.4", "0.6.0", "0.4"],
-  ["0.6", "0.4.0", undefined],
-])(
-  "runs a connector of the release %s, whose status has the version %s, with the defaults of %s",
-  (stored, version, expected) => {
-    const statuses = new StatusState();
-    statuses.apply({ key: `status-connector-${name}`, value: JSON.stringify({ state: "RUNNING", version }) });
-    const release = defaultsOf(
-      stateOf([records.connectorRecord(name, config, stored)]).connectors.get(name)!,
-      statuses,
-    );
-    expect(withRelease(config, release)["moldau.compatibility"]).toBe(expected);
-    expect(withRelease({ "moldau.compatibility": "0.5" }, release)).toEqual({ "moldau.compatibility": "0.5" });
-  },
-);
 
 it("reads Kafka's config topic", () => {
   const after = (count: number) => stateOf(kafkas.slice(0, count)).connectors.get(name);

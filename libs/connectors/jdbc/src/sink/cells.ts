@@ -41,8 +41,8 @@ export interface CellTarget {
   readonly zone: Zone;
   /** Whether the value is written although the column changes it. */
   readonly accepts: (misfit: Misfit) => boolean;
-  /** Whether dates and times inside JSON, and those of Avro's own logical types, stay numbers, as in release 0.4. */
-  readonly keepsEncodings?: boolean | undefined;
+  /** Whether dates and times inside JSON, and those of Avro's own logical types, stay numbers. */
+  readonly hasRawEncodings?: boolean | undefined;
   /** The schemas name the types of a PostgreSQL source. */
   readonly hasSourceTypes?: boolean | undefined;
 }
@@ -75,7 +75,7 @@ export function columnTypeOf(value: Value, schema: Schema | undefined, isKey: bo
   return { kind: ArrayBuffer.isView(value) ? "bytes" : "json" };
 }
 
-/** The schema as release 0.4 saw it, which did not know Avro's own logical types. */
+/** The schema from which a new column gets its type with `raw.encodings.enabled`. */
 export const withoutAvroTypes: (schema: Schema) => Schema = cachedBySchema((schema: Schema): Schema => {
   if (schema.type === "array") return { ...schema, items: withoutAvroTypes(schema.items) };
   const { [AVRO_LOGICAL_TYPE]: _, ...parameters } = schema.parameters ?? {};
@@ -93,9 +93,9 @@ export function cellOf(value: Value, schema: Schema | undefined, target: CellTar
   if (native !== undefined) return native;
   if (column.items && Array.isArray(value)) return arrayOf(value as Value[], schema, target);
   const type = schema && fieldTypeOf(schema);
-  // Avro's own logical types have no schema name. They stay raw numbers in an integer column, and with `keepsEncodings` in any
+  // Avro's own logical types have no schema name. They stay raw numbers in an integer column, and with `hasRawEncodings` in any
   // column that is not for dates or times.
-  const storesRawNumbers = column.scale === 0 || (target.keepsEncodings && !TEMPORAL_KINDS.has(column.kind));
+  const storesRawNumbers = column.scale === 0 || (target.hasRawEncodings && !TEMPORAL_KINDS.has(column.kind));
   const logical = storesRawNumbers && schema?.name === undefined ? undefined : type?.logical;
   const cell = logical ? logicalCell(value, logical, target) : plainCell(value, schema, target);
   if (typeof cell !== "string") return cell;
@@ -177,7 +177,7 @@ function plainCell(value: NonNullable<Value>, schema: Schema | undefined, target
   // `String` drops the sign of a zero, which PostgreSQL's floats keep.
   if (Object.is(value, -0) && kind.startsWith("float") && target.dialect === "postgresql") return "-0";
   if (typeof value !== "object") return String(value);
-  return target.keepsEncodings ? formatJson(value, schema) : formatJson(withoutSchema(value, schema));
+  return target.hasRawEncodings ? formatJson(value, schema) : formatJson(withoutSchema(value, schema));
 }
 
 /** Replaces values of logical types with readable ones, because JSON has no schema that would explain a number of days. */

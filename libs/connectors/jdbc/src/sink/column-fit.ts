@@ -1,5 +1,4 @@
 // Whether a column holds a value exactly. Both databases round, cut or reinterpret many values without an error.
-import { formerDefaultSetting } from "@moldau/base";
 import { DataError, Decimal } from "@moldau/connect";
 import { shortestFloat } from "@moldau/rows";
 import type { ColumnType } from "../database/database";
@@ -29,10 +28,9 @@ export class Misfit extends DataError {
 /** The end of an error's message: the settings with which the value would be written. */
 export function acceptanceOf({ effect }: Misfit): string {
   if (effect === "cuts") return "";
-  const compatibilitySettings = `${formerDefaultSetting("columnFit", process.env)} on the workers, or moldau.compatibility=0.4 for this connector`;
   return effect === "converts"
-    ? ` To leave the value to the database, as release 0.4 did, set ${compatibilitySettings}.`
-    : ` To accept the rounding, set rounding.enabled. For the behavior of release 0.4, set ${compatibilitySettings}.`;
+    ? " To leave the value to the database, set coercion.enabled."
+    : " To accept the rounding, set rounding.enabled.";
 }
 
 export interface Origin {

@@ -81,6 +81,20 @@ export const sinkKeys = {
     documentation:
       "Lets an existing column round floats and fractions of seconds, with one warning. The column is not widened for them.",
   },
+  "coercion.enabled": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    documentation:
+      "Lets the database convert a value that its column would change, with one warning. No column is widened, and a copy does not follow migrations.",
+  },
+  "raw.encodings.enabled": {
+    type: "boolean",
+    default: false,
+    importance: "low",
+    documentation:
+      "Stores Avro's own logical types, dates and times inside JSON, and Base64 without a schema as the numbers and texts of the record.",
+  },
   "schema.evolution": {
     type: "string",
     values: ["none", "basic"],
@@ -135,8 +149,4 @@ export const sinkKeys = {
 export interface SinkSettings extends ConfigOf<typeof sinkKeys> {
   /** Debezium's sink writes the topic `a.b.c` to the table `a_b_c`, and skips deletes unless they are enabled. */
   readonly isDebezium: boolean;
-  /** Whether no column changes its type, and the database converts the values that do not fit, as in release 0.4. */
-  readonly keepsColumns?: boolean;
-  /** Whether some dates, times and decimals are stored as they are encoded in the record, as in release 0.4. */
-  readonly keepsEncodings?: boolean;
 }

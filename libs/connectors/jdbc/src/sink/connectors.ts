@@ -1,5 +1,5 @@
 import { ConfigError, type ConfigOf, type Context, defineSink, type TopicPartition } from "@moldau/connect";
-import { COPIES_TABLE, keepsFormerDefault } from "@moldau/connectors-kit";
+import { COPIES_TABLE } from "@moldau/connectors-kit";
 import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
 import { openCopy } from "../verify/copy-reader";
 import { openRepair } from "../verify/copy-repair";
@@ -79,12 +79,7 @@ async function alterOffsets(context: ConnectionContext, partitions?: readonly To
 }
 
 function settingsOf(context: Context<ConfigOf<typeof sinkKeys>>): SinkSettings {
-  return {
-    ...context.config,
-    isDebezium: false,
-    keepsColumns: keepsFormerDefault("columnFit", context),
-    keepsEncodings: keepsFormerDefault("columnEncodings", context),
-  };
+  return { ...context.config, isDebezium: false };
 }
 
 function debeziumSettings(context: Context<ConfigOf<typeof debeziumKeys>>): SinkSettings {

@@ -173,7 +173,7 @@ export class TargetTable {
       checkUntyped(
         [...change.keys, ...change.others].filter((field) => this.isMissing(field)),
         displayName(this.name),
-        { log: this.log, acceptsBase64: this.settings.keepsEncodings === true },
+        { log: this.log, acceptsBase64: this.settings["raw.encodings.enabled"] },
       );
     try {
       await this.database.execute(statement);
@@ -219,7 +219,7 @@ export class TargetTable {
       dialect: database.dialect,
       scaleMax: database.scaleMax,
       zone,
-      keepsEncodings: settings.keepsEncodings,
+      hasRawEncodings: settings["raw.encodings.enabled"],
       hasSourceTypes: this.sourceTypes !== undefined,
       accepts: (misfit) => this.accepts(column.name, misfit),
     });
@@ -235,7 +235,7 @@ export class TargetTable {
     const { scale = Infinity, precision } = column;
     const isAtDecimalLimit = scale > 30 || (scale === 30 && precision === 65);
     const hasNoWiderDecimal = this.database.dialect === "mysql" && isAtDecimalLimit;
-    if (!wider || !this.evolves || this.settings.keepsColumns) return false;
+    if (!wider || !this.evolves || this.settings["coercion.enabled"]) return false;
     if (wider.kind === "decimal" && hasNoWiderDecimal) return false;
     await this.alter(await this.database.alteration(this.name, column, wider)).catch((cause: Error) => {
       if (errorKindOf(cause) === "retriable") throw cause;
@@ -308,8 +308,7 @@ export class TargetTable {
     if (effect === "cuts") return false;
     if (effect === "must-round") return warn("it has no type with enough digits");
     if (effect === "rounds" && settings["rounding.enabled"]) return warn("rounding.enabled is set");
-    if (settings.keepsColumns)
-      return warn("the connector has the defaults of release 0.4, which moldau.compatibility=0.5 ends");
+    if (settings["coercion.enabled"]) return warn("coercion.enabled is set");
     return effect === "rounds" && this.rounding.has(column);
   }
 
@@ -334,7 +333,11 @@ export class TargetTable {
   /** The type of a new column. */
   private typeOf({ value, schema }: FieldValue, isKey: boolean): ColumnType {
     if (this.sourceTypes && isUnknownType(schema)) return { kind: "string" };
-    return columnTypeOf(value, schema && this.settings.keepsEncodings ? withoutAvroTypes(schema) : schema, isKey);
+    return columnTypeOf(
+      value,
+      schema && this.settings["raw.encodings.enabled"] ? withoutAvroTypes(schema) : schema,
+      isKey,
+    );
   }
 
   private async alter(clause: string): Promise<void> {

@@ -29,7 +29,7 @@ export async function openTarget(
     const cluster = fences || listsTables ? await context.writingCluster?.() : undefined;
     if (fences && cluster) target.fence = await Fence.open(database, context, cluster);
     if (listsTables) target.copied = await CopiedTables.open(database, { ...context, log }, cluster);
-    if (target.copied && evolves(settings) && !settings.keepsColumns)
+    if (target.copied && evolves(settings) && !settings["coercion.enabled"])
       target.schemas = new SchemaFollower(new SchemaRecords(database, context.connectorName), log, () =>
         target.fence?.check(),
       );

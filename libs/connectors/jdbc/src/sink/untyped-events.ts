@@ -1,5 +1,4 @@
 // Without a schema, a change event has a decimal as Base64 and a date as a number, so it cannot define a column.
-import { formerDefaultSetting } from "@moldau/base";
 import { DataError, type Log } from "@moldau/connect";
 import type { FieldValue } from "./changes";
 
@@ -23,7 +22,7 @@ export function checkUntyped(
   );
   if (encoded && !acceptsBase64)
     throw new DataError(
-      `The field ${encoded.name} has a decimal or bytes in Base64, and no schema gives its type or scale. ${REMEDY} To store it as text, as release 0.4 did, set ${formerDefaultSetting("columnEncodings", process.env)}.`,
+      `The field ${encoded.name} has a decimal or bytes in Base64, and no schema gives its type or scale. ${REMEDY} To store it as text, set raw.encodings.enabled.`,
     );
   if (doubtful.length === 0) return;
   const names = doubtful.map(({ name }) => name).join(", ");

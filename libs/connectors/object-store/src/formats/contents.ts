@@ -35,6 +35,8 @@ export interface Contents {
 
 const FOLDER_REMEDY =
   "The earlier files of this topic have none either. Set another topics.dir for typed columns, or logical.types=keep to accept it.";
+const RAW_REMEDY =
+  "Set raw.encodings.enabled=false and another topics.dir for typed columns, or logical.types=keep to accept it.";
 
 const HEADERS = Schemas.array(
   Schemas.struct({ key: Schemas.string(), value: Schemas.string({ optional: true }) }, { name: "Header" }),
@@ -65,7 +67,8 @@ export async function loadContents(config: SinkConfig, folders: FolderTypes, log
     valueOf: (record) => record.value,
   };
   const mode = config["logical.types"];
-  const allContents = [...sidecars, values].map((each) => withTypes(each, { mode, folders, log }));
+  const folderRemedy = config["raw.encodings.enabled"] ? RAW_REMEDY : FOLDER_REMEDY;
+  const allContents = [...sidecars, values].map((each) => withTypes(each, { mode, folders, folderRemedy, log }));
   // A tombstone has no value, so only its key and its headers are stored.
   const ofTombstone = allContents.slice(0, -1);
   const dependsOnFolder = mode === "auto" && allContents.some(({ format }) => format.hasOneSchema);
@@ -81,11 +84,16 @@ export async function loadContents(config: SinkConfig, folders: FolderTypes, log
  */
 function withTypes(
   content: Content,
-  { mode, folders, log }: { mode: SinkConfig["logical.types"]; folders: FolderTypes; log: Log },
+  {
+    mode,
+    folders,
+    folderRemedy,
+    log,
+  }: { mode: SinkConfig["logical.types"]; folders: FolderTypes; folderRemedy: string; log: Log },
 ): Content {
   const { typeRule, hasOneSchema } = content.format;
   const [converted, kept] = [conversionsBy(typeRule), conversionsBy(unannotatedRule)];
-  const warn = unconvertedWarner(log, hasOneSchema ? FOLDER_REMEDY : JSON_REMEDY);
+  const warn = unconvertedWarner(log, hasOneSchema ? folderRemedy : JSON_REMEDY);
   const conversionOf = (record: SinkRecord) => {
     const schema = content.schemaOf(record);
     if (schema === undefined) return undefined;

@@ -64,8 +64,7 @@ export async function startTask(store: FileStore, settings: Settings = {}, clock
     warn: (message) => warnings.push(message),
     incidents: { open: ({ key }) => incidents.push(key), resolve() {} },
   };
-  const properties = Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)]));
-  const sink = await sinkOf({ config: configOf(settings), properties, connectorName: "c", log }, { store });
+  const sink = await sinkOf({ config: configOf(settings), connectorName: "c", log }, { store });
   const task = new FileSinkTask(sink, {
     reject: ({ offset }, { message }) => void rejected.push({ offset, message }),
     nowMs: () => clock.nowMs,

@@ -1,0 +1,77 @@
+import { connectorRecord } from "./config-records";
+import { ConfigState } from "./config-state";
+import { convertConnector, removedKeyProblems } from "./convert-connector";
+import { StatusState } from "./status-state";
+
+const name = "sink";
+const jdbc = { name, "connector.class": "io.confluent.connect.jdbc.JdbcSinkConnector" };
+const RAW = { "raw.encodings.enabled": "true" };
+const BOTH = { "coercion.enabled": "true", ...RAW };
+const selecting = (release: string) => ({ ...jdbc, "moldau.compatibility": release });
+
+function workerWith(config: Record<string, string>, origin: { release?: string; version?: string } = {}) {
+  const store = { config: new ConfigState(), statuses: new StatusState() };
+  store.config.apply(connectorRecord(name, config, origin.release), 0);
+  const status = { state: "RUNNING", version: origin.version };
+  store.statuses.apply({ key: `status-connector-${name}`, value: JSON.stringify(status) });
+  const providerKeys = new Map([
+    ["config.providers", "env"],
+    ["config.providers.env.class", "org.apache.kafka.common.config.provider.EnvVarConfigProvider"],
+    ["config.providers.env.param.allowlist.pattern", ".*"],
+  ]);
+  return { store, settings: { providerKeys, env: { SELECTED: "0.4" }, defaultRegistry: undefined } };
+}
+
+it.each([
+  [jdbc, { version: "0.1.0" }, BOTH],
+  [jdbc, { version: "0.4.0" }, BOTH],
+  [jdbc, { release: "0.3", version: "0.7.0" }, BOTH],
+  [selecting(" 0.4"), { release: "0.7" }, BOTH],
+  [selecting("${env:SELECTED}"), { release: "0.7" }, BOTH],
+  [jdbc, { version: "0.5.0" }, {}],
+  [jdbc, { version: "4.4.0" }, {}],
+  [jdbc, { release: "0.6", version: "0.4.0" }, {}],
+  [selecting("0.5"), { release: "0.4" }, {}],
+  [selecting("0.5"), { version: "0.4.0" }, {}],
+])("converts %j from %j once, and adds %j", (config, origin, added) => {
+  const converted = convertConnector(workerWith(config, origin), config);
+  expect(converted.config).toEqual({ ...jdbc, ...added });
+  // Only this field makes a worker of 0.7 write the same values.
+  expect(converted.release === "0.4").toBe(added === BOTH);
+  const next = workerWith(converted.config, { ...origin, ...(converted.release && { release: converted.release }) });
+  expect(convertConnector(next, converted.config)).toEqual(converted);
+  // The tasks have the former configuration until the leader replaces them.
+  expect(convertConnector(next, config).config).toEqual(converted.config);
+});
+
+it.each([
+  ["io.debezium.connector.jdbc.JdbcSinkConnector", BOTH],
+  ["io.confluent.connect.s3.S3SinkConnector", RAW],
+  ["Hdfs3SinkConnector", RAW],
+  [" DirectorySink ", RAW],
+  ["io.confluent.connect.jdbc.JdbcSourceConnector", {}],
+])("adds to the class %s the keys %j", (className, added) => {
+  const config = { name, "connector.class": className };
+  const stored = { ...config, "moldau.compatibility": "0.4" };
+  expect(convertConnector(workerWith(stored), stored).config).toEqual({ ...config, ...added });
+});
+
+it("keeps a selection that cannot be read", () => {
+  const config = selecting("${env:MISSING}");
+  expect(convertConnector(workerWith(config, { release: "0.7" }), config)).toEqual({ config, release: "0.7" });
+});
+
+it("keeps the stored keys for a replacement without them, until all are false", () => {
+  const stored = { ...jdbc, ...BOTH, "coercion.enabled": "false" };
+  const worker = workerWith(stored, { release: "0.4" });
+  expect(convertConnector(worker, jdbc)).toEqual({ config: stored, release: "0.4" });
+  const ended = convertConnector(worker, { ...jdbc, "raw.encodings.enabled": "false" });
+  expect(convertConnector(workerWith(ended.config, { release: ended.release! }), jdbc).config).toEqual(jdbc);
+});
+
+it("rejects the removed key, unless it is still stored", () => {
+  expect(removedKeyProblems(workerWith(selecting("0.4")), selecting("0.4"))).toEqual([]);
+  const messageOf = (release: string) => removedKeyProblems(workerWith(jdbc), selecting(release))[0]?.message;
+  expect(messageOf("0.4")).toMatch(/CHANGELOG.* coercion\.enabled=true and raw\.encodings\.enabled=true/);
+  expect(messageOf("0.5")).toMatch(/CHANGELOG.* Remove it/);
+});

@@ -1,0 +1,76 @@
+// Converts the stored connectors that select their behavior by a release instead of by keys.
+//
+// The stored data that needs this file: JDBC and file sinks that release 0.4 or earlier created, and connectors with the key
+// `moldau.compatibility`. Their tables and folders have values that only `KEYS_OF_SINKS` continue. The leader writes the converted
+// configuration back. Each worker also converts what it runs, because the leader may be of release 0.7, or may not have written yet.
+//
+// A connector's record names its release in a field that Kafka's workers ignore. A record of 0.5 or earlier lacks that field, so
+// the version in the connector's status decides. A converted record names 0.4 until all of the keys are false. That makes a worker
+// of 0.7, which does not know the keys, write the same values, and it keeps the keys when a user sends a file without them.
+import { MOLDAU_VERSION } from "@moldau/base";
+import type { ConfigProblem, Properties } from "@moldau/connect";
+import { COERCION_KEY, RAW_ENCODINGS_KEY } from "@moldau/extensions";
+import { resolveConfig, type ResolveOptions } from "../security/resolve-config";
+import type { StoredConnector } from "./config-state";
+import type { WorkerStore } from "./worker-store";
+
+const SELECTOR_KEY = "moldau.compatibility";
+const CURRENT_RELEASE = MOLDAU_VERSION.split(".", 2).join(".");
+const RELEASES_WITH_RAW_VALUES: ReadonlySet<unknown> = new Set(["0.3", "0.4"]);
+/** Releases 0.1 to 0.3 all report 0.1.0. */
+const RELEASES_BY_VERSION: ReadonlyMap<unknown, string> = new Map([
+  ["0.1.0", "0.3"],
+  ["0.4.0", "0.4"],
+]);
+
+/** The keys that must be true, by each spelling of a sink's class. */
+const KEYS_OF_SINKS = [
+  { classes: /(^|\.)JdbcSink(Connector)?$/, keys: [COERCION_KEY, RAW_ENCODINGS_KEY] },
+  { classes: /(^|\.)(S3|Hdfs3?|Directory)Sink(Connector)?$/, keys: [RAW_ENCODINGS_KEY] },
+] as const;
+
+interface Worker {
+  readonly store: Pick<WorkerStore, "config" | "statuses">;
+  readonly settings: ResolveOptions;
+}
+
+/**
+ * Returns what a connector's record must hold for these properties. They may be the stored ones, those of a task, or a
+ * replacement that a user has sent. Converting the result again changes nothing.
+ */
+export function convertConnector(
+  { store, settings }: Worker,
+  properties: Properties,
+): Pick<StoredConnector, "config" | "release"> {
+  const stored = store.config.connectors.get(properties.name ?? "");
+  const { [SELECTOR_KEY]: selector = stored?.config[SELECTOR_KEY], ...config } = properties;
+  if (stored === undefined) return { config, release: CURRENT_RELEASE };
+
+  let release = stored.release ?? RELEASES_BY_VERSION.get(store.statuses.connectors.get(stored.name)?.version);
+  if (selector !== undefined) {
+    const resolved = resolveConfig({ [SELECTOR_KEY]: selector }, settings);
+    // The reference stays, so that the connector fails with its problem instead of running with a guess.
+    if (resolved.problems.length > 0) return { config: properties, release };
+    release = resolved.config.properties[SELECTOR_KEY]!.trim();
+  }
+  const keys = RELEASES_WITH_RAW_VALUES.has(release) ? keysOf(config) : [];
+  if (keys.length === 0) return { config, release: selector === undefined ? stored.release : CURRENT_RELEASE };
+
+  const kept = Object.fromEntries(keys.map((key) => [key, config[key] ?? stored.config[key] ?? "true"]));
+  const hasEnded = Object.values(kept).every((value) => value.trim().toLowerCase() === "false");
+  return { config: { ...config, ...kept }, release: hasEnded ? CURRENT_RELEASE : "0.4" };
+}
+
+/** Rejects the removed key, unless it only repeats a stored configuration that the leader has yet to convert. */
+export function removedKeyProblems({ store }: Worker, given: Properties): ConfigProblem[] {
+  const stored = store.config.connectors.get(given.name ?? "")?.config;
+  if (given[SELECTOR_KEY] === undefined || given[SELECTOR_KEY] === stored?.[SELECTOR_KEY]) return [];
+  const keys = RELEASES_WITH_RAW_VALUES.has(given[SELECTOR_KEY].trim()) ? keysOf(given) : [];
+  const remedy =
+    keys.length === 0 ? "Remove it." : `Replace it with ${keys.map((key) => `${key}=true`).join(" and ")}.`;
+  return [{ key: SELECTOR_KEY, message: `${SELECTOR_KEY} no longer exists; see 0.8 in CHANGELOG.md. ${remedy}` }];
+}
+
+function keysOf(config: Properties): readonly string[] {
+  return KEYS_OF_SINKS.find(({ classes }) => classes.test(config["connector.class"]?.trim() ?? ""))?.keys ?? [];
+}
