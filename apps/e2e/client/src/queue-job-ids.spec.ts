@@ -117,16 +117,6 @@ it.concurrent("retries failed jobs by their ids, within their deduplication peri
   expect((await admin.listJobs(topic)).map(({ jobId }) => jobId)).toEqual(["a", "c"]);
 });
 
-it("keeps the feature while a topic deduplicates", async () => {
-  await admin.createQueue({ name: "kept", partitions: 1, deduplicationMs: HOUR_MS });
-  const lowered = admin.updateFeatures([{ name: "moldau.queue.version", level: 0, type: "safe_downgrade" }]);
-  const outcome = await lowered.then(
-    (results) => results[0]!.error,
-    (error: Error) => error,
-  );
-  expect(outcome?.message).toContain("until moldau.deduplication.ms is removed");
-});
-
 it("rejects further ids when their memory is used up, and forgets none", async () => {
   const topic = "full";
   await admin.createQueue({ name: topic, partitions: 1, deduplicationMs: HOUR_MS });

@@ -121,14 +121,3 @@ it("warns the client of each kind of change", async () => {
     err: "warning: topic w2: Policy 'advice' requires that the replication factor is at least 2, but it is 1.\n",
   });
 });
-
-it("keeps the feature while there are policies", async () => {
-  async function lower(): Promise<void> {
-    const results = await admin.updateFeatures([{ name: "moldau.tenant.version", level: 0, type: "safe_downgrade" }]);
-    if (results[0]?.error) throw results[0].error;
-  }
-  await expect(lower()).rejects.toThrow(/policies/);
-  await admin.policies({ action: "delete", name: "advice" });
-  await lower();
-  await expect(set({ name: "p", namePattern: "a" })).rejects.toThrow(/moldau cluster finalize/);
-});

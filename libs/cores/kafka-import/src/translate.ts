@@ -6,11 +6,6 @@ import {
   type MetadataRecord,
   record,
   recordsOf,
-  SECURITY_FEATURE,
-  MIRROR_FEATURE,
-  QUEUE_FEATURE,
-  TENANT_FEATURE,
-  TIERING_FEATURE,
 } from "@moldau/metadata";
 import type { ImportPlan } from "./plan";
 
@@ -45,8 +40,6 @@ export function translate(
     if (level > range.max) notes.push(`feature ${name} is lowered from level ${level} to ${range.max}`);
     records.push(record("FeatureLevelRecord", { name, featureLevel: Math.min(level, range.max) }));
   }
-  for (const name of [SECURITY_FEATURE, TIERING_FEATURE, MIRROR_FEATURE, TENANT_FEATURE, QUEUE_FEATURE])
-    records.push(record("FeatureLevelRecord", { name, featureLevel: 1 }));
   for (const each of recordsOf(image)) {
     switch (each.name) {
       case "TopicRecord": {

@@ -43,13 +43,3 @@ export interface DelegationTokenImage {
 
 /** Kafka's ScramMechanism: the codes in records and requests. */
 export const ScramMechanismCode = { "SCRAM-SHA-256": 1, "SCRAM-SHA-512": 2 } as const;
-
-/** The feature that has to be at level 1 before the log may contain ACLs, SCRAM credentials and delegation tokens. */
-export const SECURITY_FEATURE = "moldau.security.version";
-
-/** Why there can be no ACLs, SCRAM credentials and delegation tokens yet: nodes of older releases would stop at their records. */
-export function accountsProblem({ features }: { readonly features: ReadonlyMap<string, number> }): string | undefined {
-  if ((features.get(SECURITY_FEATURE) ?? 0) > 0) return undefined;
-  const remedy = "When every node runs this release, finish its upgrade with: moldau cluster finalize";
-  return `Users and ACLs need the feature ${SECURITY_FEATURE} at level 1. ${remedy}`;
-}

@@ -1,4 +1,4 @@
-import { SECURITY_FEATURE } from "./accounts";
+import { OWN_FEATURES } from "./own-features";
 
 /** Level 1 enables share groups (KIP-932), and level 2 their dead-letter topics (KIP-1191). */
 export const SHARE_FEATURE = "share.version";
@@ -8,23 +8,6 @@ export interface FeatureRange {
   readonly min: number;
   readonly max: number;
   readonly initial: number;
-}
-
-/** At level 1, every broker implements tiered storage, so topics may use it. */
-export const TIERING_FEATURE = "moldau.tiering.version";
-
-/** At level 1, every node implements mirrors, so none accepts a local write to a mirrored topic. */
-export const MIRROR_FEATURE = "moldau.mirror.version";
-
-/** At level 1, every gateway confines a tenant's users to their tenant, and every controller enforces topic policies. */
-export const TENANT_FEATURE = "moldau.tenant.version";
-
-/** At level 1, every leader deduplicates jobs by their ids, and every node enforces all limits of tenants and knows their aliases. */
-export const QUEUE_FEATURE = "moldau.queue.version";
-
-/** Whether Apache Kafka does not know the feature. */
-export function isOwnFeature(name: string): boolean {
-  return [SECURITY_FEATURE, TIERING_FEATURE, MIRROR_FEATURE, TENANT_FEATURE, QUEUE_FEATURE].includes(name);
 }
 
 /** Level 1 enables streams groups (KIP-1071). */
@@ -45,10 +28,5 @@ export const clusterFeatures: ReadonlyMap<string, FeatureRange> = new Map([
   ["eligible.leader.replicas.version", { min: 0, max: 1, initial: 1 }],
   [SHARE_FEATURE, { min: 0, max: 2, initial: 2 }],
   [STREAMS_FEATURE, { min: 0, max: 1, initial: 1 }],
-  // Not one of Kafka's: Moldau 0.x nodes without ACLs stop at the records that level 1 allows.
-  [SECURITY_FEATURE, { min: 0, max: 1, initial: 1 }],
-  [TIERING_FEATURE, { min: 0, max: 1, initial: 1 }],
-  [MIRROR_FEATURE, { min: 0, max: 1, initial: 1 }],
-  [TENANT_FEATURE, { min: 0, max: 1, initial: 1 }],
-  [QUEUE_FEATURE, { min: 0, max: 1, initial: 1 }],
+  ...OWN_FEATURES.map((name) => [name, { min: 0, max: 1, initial: 1 }] as const),
 ]);

@@ -11,23 +11,15 @@ export * from "./delta";
 export * from "./demotions";
 export { diffImages } from "./diff";
 export { packEntry, unpackEntry } from "./entry";
-export {
-  clusterFeatures,
-  type FeatureRange,
-  isOwnFeature,
-  MIRROR_FEATURE,
-  SHARE_FEATURE,
-  STREAMS_FEATURE,
-  QUEUE_FEATURE,
-  TENANT_FEATURE,
-  TIERING_FEATURE,
-} from "./features";
+export { clusterFeatures, type FeatureRange, SHARE_FEATURE, STREAMS_FEATURE } from "./features";
 export * from "./image";
 export { emptyImage } from "./image-data";
 export * from "./mirror-changes";
 export * from "./mirror-creation";
 export * from "./mirrored-groups";
 export * from "./mirrors";
+export * from "./oldest-peer";
+export { isOwnFeature, ownFeatureRecords, REGISTERED_LEVELS } from "./own-features";
 export * from "./standbys";
 export * from "./quorum-history";
 export * from "./record-losses";

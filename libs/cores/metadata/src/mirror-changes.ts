@@ -73,7 +73,7 @@ export type MirrorTopicChange =
   /** All partitions of a sealing topic have their control record. `handovers` is by partition. */
   | { readonly kind: "own-topic"; readonly topicId: Uuid; readonly handovers: readonly MirrorHandover[] };
 
-/** Changes of what this cluster knows about its own standbys. They name no mirror, so an earlier release rejects them. */
+/** Changes of what this cluster knows about its own standbys. They name no mirror. */
 export type StandbyChange =
   | { readonly kind: "ask-standbys"; readonly topicId: Uuid }
   | { readonly kind: "standby-report"; readonly report: StandbyReport }
@@ -104,10 +104,9 @@ export type MirrorChange =
   | { readonly kind: "acls"; readonly added: readonly MirrorAcl[]; readonly removed: readonly Uuid[] }
   /** Existing ACLs count as this mirror's copies from now on. */
   | { readonly kind: "claim-acls"; readonly aclIds: readonly Uuid[]; readonly isLast: boolean }
-  /** These two are sent only if the feature for tenants is finalized. Without `policy`, the copy is deleted. */
   | { readonly kind: "tenant"; readonly change: TenantChange }
+  /** Without `policy`, the copy is deleted. */
   | { readonly kind: "policy"; readonly name: string; readonly policy?: TopicPolicy }
-  /** This change is sent only if `QUEUE_FEATURE` is finalized. */
   | { readonly kind: "offer"; readonly change: OfferChange }
   | { readonly kind: "reviewed"; readonly review: MirrorReview };
 

@@ -1,5 +1,4 @@
 import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { MIRROR_FEATURE } from "./features";
 import type { MetadataImage } from "./image";
 import { isFollowing, mirrorsOf } from "./mirrors";
 import type { Mirror } from "./stored/schemas";
@@ -9,10 +8,6 @@ export function mirrorCreationError(
   image: MetadataImage,
   wanted: Pick<Mirror, "name" | "sourceClusterId" | "options" | "isFailback">,
 ): { code: KafkaErrorCode; message: string } | undefined {
-  if (!image.features.has(MIRROR_FEATURE)) {
-    const message = `Mirrors need the feature ${MIRROR_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`;
-    return { code: KafkaError.POLICY_VIOLATION, message };
-  }
   const existing = mirrorsOf(image).get(wanted.name);
   if (existing === undefined) return undefined;
   const isSame =

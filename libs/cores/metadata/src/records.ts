@@ -4,7 +4,7 @@ import type { AclEntry, DelegationTokenImage, ScramCredentialImage } from "./acc
 /**
  * The records of the metadata log. Names and fields are Kafka's, except for three records that Kafka does not have:
  * `NodeRolesRecord`, `ShardOwnerRecord` and `ClusterIdRecord`. Optional fields that are absent are written with the default
- * of the schema. ACLs, SCRAM credentials and delegation tokens may be written only while `SECURITY_FEATURE` is at level 1.
+ * of the schema.
  * Source: Kafka's metadata/src/main/resources/common/metadata (KIP-631, KIP-858, KIP-966).
  */
 export interface MetadataRecordValues {

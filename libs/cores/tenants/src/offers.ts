@@ -1,9 +1,9 @@
 // Lets a tenant read a topic of another owner. The owner makes an offer, which permits the reading. The reader accepts it under
 // an alias, which is the topic's name in the reader's own namespace. A full name includes its tenant's prefix.
 
-import { addTo, KafkaError } from "@moldau/base";
+import { addTo } from "@moldau/base";
 import type { OwnedTopic, Tenant, TopicAlias, TopicAliasDescription, TopicOffer } from "@moldau/extensions";
-import { type MetadataImage, type MetadataRecord, QUEUE_FEATURE, storedDocuments } from "@moldau/metadata";
+import { type MetadataImage, type MetadataRecord, storedDocuments } from "@moldau/metadata";
 import { tenantNamed, tenantOwning, tenantsOf } from "./membership";
 
 type Configs = Pick<MetadataImage, "configs">;
@@ -52,13 +52,6 @@ export function fullNameOf(image: Configs, { owner, topic }: OwnedTopic): string
 export function ownedTopicOf(image: Configs, fullName: string): OwnedTopic {
   const owner = tenantOwning(image, fullName);
   return owner === undefined ? { topic: fullName } : { owner: owner.name, topic: fullName.slice(owner.prefix.length) };
-}
-
-/** The error for a change of offers or aliases while a node may ignore them. */
-export function offersUnavailable({ features }: Pick<MetadataImage, "features">) {
-  if (features.has(QUEUE_FEATURE)) return undefined;
-  const errorMessage = `Offers of topics need the feature ${QUEUE_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`;
-  return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
 }
 
 /** An offer holds only for the topic and the tenants that it was made for, and not for later ones with their names. */

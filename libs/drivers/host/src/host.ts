@@ -2,7 +2,7 @@ import { type NodeId, randomUuid, timerMs, type Uuid } from "@moldau/base";
 import type { Config, DynamicConfig } from "@moldau/config";
 import { NodeDefinition } from "@moldau/contracts";
 import { nodeDisk } from "@moldau/disk";
-import type { MetadataImage } from "@moldau/metadata";
+import { hasTooOldController, type MetadataImage, tooOldText } from "@moldau/metadata";
 import { type MetadataObserver, startMetadataObserver, type RunningMetadataObserver } from "@moldau/metadata-observer";
 import {
   createPeers,
@@ -30,6 +30,7 @@ import { followDynamicConfig, followTraceSettings } from "./follow-dynamic-confi
 import { listenForRoles, messageBytesMax } from "./listen-for-roles";
 import { findHostName } from "./registration/host-name";
 import { lostNodes } from "./registration/lost-nodes";
+import { RegistrationRefused } from "./registration/node-registration";
 import { nodeService } from "./node-service";
 import { controllersOf, isEveryAddress, parseListeners } from "./parse-listeners";
 import type { ReadinessQuery, Environment, HostContext, Role, RunningRole } from "./role";
@@ -220,6 +221,10 @@ class Host implements RunningHost {
     });
     followTraceSettings(nodes[0]!.config, this.options.telemetry.tracing);
     observer.subscribe((delta, { clusterId }) => {
+      for (const { spec, incarnationId } of this.nodes) {
+        if (hasTooOldController(observer.image, { nodeId: spec.nodeId, incarnationId }))
+          this.fatal(new RegistrationRefused(tooOldText("The active controller")));
+      }
       if (clusterId !== "") for (const security of this.securities) security.joined(clusterId);
       if (observer.caughtUp) for (const { spec } of this.nodes) this.storedSettings.check(spec, observer.image);
       for (const nodeId of lostNodes(delta)) for (const { peers } of this.nodes) peers.failCalls(nodeId);

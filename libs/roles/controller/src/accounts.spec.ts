@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { KafkaError, SeededRandom } from "@moldau/base";
 import { nodeDisk } from "@moldau/disk";
 import { until } from "@moldau/e2e-support";
-import { packEntry, record, SECURITY_FEATURE, TIERING_FEATURE, writeMetadataRecord } from "@moldau/metadata";
+import { ownFeatureRecords, packEntry, record, writeMetadataRecord } from "@moldau/metadata";
 import {
   type AlterUserScramCredentialsResponse,
   ApiKey,
@@ -80,10 +80,11 @@ it("keeps what proves a user's password across restarts, and not the salted pass
   expect([Buffer.from(credential.salt).toString(), credential.iterations]).toEqual(["salt", 8192]);
 });
 
-it("a cluster of an earlier release gets users when its upgrade is finished", async () => {
+it("raises Moldau's own features once in a cluster that was never finalized, and keeps them", async () => {
   const records = [
     record("ClusterIdRecord", { clusterId: "AAAAAAAAAAAAAAAAAAAAAQ" }),
     record("FeatureLevelRecord", { name: "metadata.version", featureLevel: 25 }),
+    record("FeatureLevelRecord", { name: "moldau.tiering.version", featureLevel: 1 }),
   ];
   await seedQuorum({
     disk: nodeDisk,
@@ -97,15 +98,17 @@ it("a cluster of an earlier release gets users when its upgrade is finished", as
     snapshot: packEntry(records.map(writeMetadataRecord)),
   });
   const node = await start();
-  expect(await setPassword(node, "alice")).toBe(KafkaError.UNSUPPORTED_VERSION);
-  const update = async (maxVersionLevel: number, upgradeType: number) => {
-    const featureUpdates = [{ feature: SECURITY_FEATURE, maxVersionLevel, upgradeType }];
-    const request = { featureUpdates, validateOnly: false, timeoutMs: 30_000 };
-    return (await ask<UpdateFeaturesResponse>(node, ApiKey.UpdateFeatures, 2, request)).response;
-  };
-  expect((await update(1, 1)).errorCode).toBe(KafkaError.NONE);
+  const watcher = follow(node);
+  await until("the levels", () => watcher.image.features.size > 2);
+  const own = ["security", "tiering", "mirror", "tenant", "queue"].map((name) => [`moldau.${name}.version`, 1]);
+  expect(watcher.image.features).toEqual(new Map([["metadata.version", 25], ...own] as [string, number][]));
+  expect(ownFeatureRecords(watcher.image)).toEqual([]);
   expect(await setPassword(node, "alice")).toBe(KafkaError.NONE);
-  expect((await update(0, 2)).errorMessage).toMatch(/older releases cannot read/);
+
+  const featureUpdates = [{ feature: "moldau.queue.version", maxVersionLevel: 0, upgradeType: 2 }];
+  const request = { featureUpdates, validateOnly: false, timeoutMs: 30_000 };
+  const { response } = await ask<UpdateFeaturesResponse>(node, ApiKey.UpdateFeatures, 2, request);
+  expect(response.errorMessage).toMatch(/cannot be lowered/);
 });
 
 it("begins with the users and features that the directory was formatted with", async () => {
@@ -133,8 +136,8 @@ it("begins with the users and features that the directory was formatted with", a
   expect([...first.image.features]).toEqual([
     ["metadata.version", 25],
     ["share.version", 2],
-    [SECURITY_FEATURE, 1],
-    [TIERING_FEATURE, 1],
+    ["moldau.security.version", 1],
+    ["moldau.tiering.version", 1],
     ["moldau.mirror.version", 1],
     ["moldau.tenant.version", 1],
     ["moldau.queue.version", 1],

@@ -18,6 +18,7 @@ import {
   isRestoring,
   type MetadataImage,
   type MetadataRecord,
+  ownFeatureRecords,
 } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import { rateLimited, startChildSpan } from "@moldau/telemetry";
@@ -45,7 +46,7 @@ import { readFormattedMetadata } from "./metadata/formatted-metadata";
 import { INITIAL_USERS, listedUsers, readInitialUsers } from "./metadata/initial-users";
 import { MetadataLog } from "./metadata/metadata-log";
 import { startMutationQuotas } from "./mutation-quotas";
-import { type LastHeartbeats, olderReleases } from "./nodes/older-releases";
+import { type LastHeartbeats, unsupportedLevels } from "./nodes/unsupported-levels";
 import { NodeProbes } from "./nodes/node-probes";
 import { nodeServices } from "./nodes/node-services";
 import { sharedMachine } from "./nodes/voter-machines";
@@ -333,6 +334,7 @@ async function writeBootstrapRecords(context: RoleContext<"controller">, parts: 
   await queue.decideEarly((image) => ({
     records: [
       ...beginning(image),
+      ...ownFeatureRecords(image),
       ...kraftVersionRecords(image, quorum),
       ...historyRecords(image, () => randomUuid(context.random)),
     ],
@@ -398,8 +400,8 @@ function controllerService(
     mutations,
     image: () => metadata.image,
     surveyLogs: (request) => surveyLogs(context, request),
-    olderReleases: (wanted) =>
-      olderReleases(
+    unsupportedLevels: (wanted) =>
+      unsupportedLevels(
         {
           heartbeats,
           peers: context.peers,

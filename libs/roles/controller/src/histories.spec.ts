@@ -115,6 +115,7 @@ it("treats the epoch of a node from another history as stale", async () => {
     nodeId: 1,
     nodeEpoch: 3,
     metadataOffset: 3,
+    metadataEpoch: 1,
     wantFence: false,
     wantShutDown: false,
     offlineLogDirs: [],

@@ -32,6 +32,7 @@ const heartbeat = (nodeId: number, wantFence: boolean) =>
       nodeId,
       nodeEpoch: epochs.get(nodeId)!,
       metadataOffset: 1e9,
+      metadataEpoch: 1,
       wantFence,
       wantShutDown: false,
       offlineLogDirs: [],

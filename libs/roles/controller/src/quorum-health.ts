@@ -1,6 +1,7 @@
 // Whether a controller may create a cluster, and what it reports about empty and unrelated metadata logs.
 import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
+import { tooOldText } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
 import { readFormattedMetadata } from "./metadata/formatted-metadata";
 import { CREATION_ADVICE, type Quorum } from "./quorum";
@@ -24,10 +25,12 @@ export async function mayCreateCluster(
 }
 
 /**
- * Explains to an operator why the quorum has no leader: the controllers have unrelated logs (histories), or this one is
- * empty and may not create a cluster.
+ * Explains to an operator why the quorum has no leader: another controller is too old, the controllers have unrelated logs
+ * (histories), or this one is empty and may not create a cluster.
  */
 export function leaderlessReason({ histories }: Quorum, { mayCreate }: { mayCreate: boolean }): string {
+  const [tooOld] = histories.tooOldControllers();
+  if (tooOld !== undefined) return `the metadata quorum has no leader. ${tooOldText(`Controller ${tooOld}`)}`;
   const mustJoin = !mayCreate && !histories.identity.hasData;
   const cause = histories.conflict() ?? (mustJoin ? `this controller has no metadata, and ${CREATION_ADVICE}` : "");
   return `the metadata quorum has no leader${cause && `: ${cause}`}`;

@@ -1,13 +1,11 @@
 import { KafkaError } from "@moldau/base";
-import { applyRecords, record, SECURITY_FEATURE } from "@moldau/metadata";
+import { applyRecords, record } from "@moldau/metadata";
 import {
   ApiKey,
-  readAlterUserScramCredentialsResponse,
   readCreateDelegationTokenResponse,
   readDescribeAclsResponse,
   readDescribeDelegationTokenResponse,
   readDescribeUserScramCredentialsResponse,
-  writeAlterUserScramCredentialsRequest,
   writeCreateDelegationTokenRequest,
   writeCreateDelegationTokenResponse,
   writeDescribeAclsRequest,
@@ -55,16 +53,6 @@ it("lists the mechanisms of users, and no keys", async () => {
     ["carol", KafkaError.RESOURCE_NOT_FOUND],
     ["dave", KafkaError.DUPLICATE_RESOURCE],
   ]);
-});
-
-it("tells how to finish an upgrade, without asking a controller that may not know the request", async () => {
-  const deletions = [{ name: "alice", mechanism: 1 }];
-  const answer = await send(ApiKey.AlterUserScramCredentials, 0, (writer) =>
-    writeAlterUserScramCredentialsRequest(writer, { deletions, upsertions: [] }, 0),
-  );
-  const [result] = read(answer, true, readAlterUserScramCredentialsResponse, 0).results;
-  expect(result).toMatchObject({ user: "alice", errorCode: KafkaError.UNSUPPORTED_VERSION });
-  expect(result!.errorMessage).toContain("moldau cluster finalize");
 });
 
 describe("DescribeAcls", () => {
@@ -131,8 +119,7 @@ describe("delegation tokens", () => {
       expirationTimestamp: 5,
     });
   const tokens = [token("a", "User:alice"), token("b", "User:bob"), token("c", "User:carol", ["User:alice"])];
-  const feature = record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 });
-  const withTokens = applyRecords(image(), [feature, ...tokens], { offset: 10, epoch: 2 }).image;
+  const withTokens = applyRecords(image(), tokens, { offset: 10, epoch: 2 }).image;
   const allowsNothing = { ...openAccess, isOn: true, allows: () => false };
   const alice = identityOf("alice", "127.0.0.1");
   const gatewayFor = (identity: Identity, more: object = {}) =>

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { KafkaError } from "@moldau/base";
-import { type AclEntry, record, SECURITY_FEATURE } from "@moldau/metadata";
+import type { AclEntry } from "@moldau/metadata";
 import { type AclBinding, type AclFilter, matchesFilter } from "@moldau/security";
 import { World } from "../testing/world";
 import { createAcls, deleteAcls } from "./alter-acls";
@@ -13,13 +13,7 @@ const ALLOW = 3;
 const ANY = 1;
 
 let world: World;
-beforeEach(() => (world = secured()));
-
-function secured(): World {
-  const made = new World();
-  made.apply([record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 })]);
-  return made;
-}
+beforeEach(() => (world = new World()));
 
 const acl = (more: Partial<AclBinding> = {}): AclBinding => ({
   resourceType: TOPIC,
@@ -96,13 +90,6 @@ it("bounds what one request creates and deletes", () => {
   expect(world.image.acls.size).toBe(0);
 });
 
-it("writes nothing that nodes of older releases cannot read", () => {
-  const old = new World();
-  expect(create([acl()], old)).toEqual([KafkaError.UNSUPPORTED_VERSION]);
-  expect(old.image.acls.size).toBe(0);
-  expect(remove([all], old)).toEqual([{ acls: [], errorCode: 0, errorMessage: null }]);
-});
-
 it("has the ACLs that a plain list would have", async () => {
   const binding = fc.record({
     resourceType: fc.constantFrom(2, 3),
@@ -128,7 +115,7 @@ it("has the ACLs that a plain list would have", async () => {
   );
   await fc.assert(
     fc.property(fc.array(request, { maxLength: 12 }), (requests) => {
-      const tested = secured();
+      const tested = new World();
       let expected = new Map<string, AclBinding>();
       for (const each of requests) {
         if ("create" in each) {

@@ -3,7 +3,6 @@ import { type AclEntry, type MetadataImage, type MetadataRecord, record } from "
 import { type AclBinding, type AclFilter, aclProblem, filterProblem, matchesFilter } from "@moldau/security";
 import type { NewUuid } from "../configuration/settings";
 import { type ApiError, apiError, type Decision, noError, RECORDS_PER_REQUEST_MAX, WrittenRecords } from "../decision";
-import { securityTooOld } from "./security-level";
 import { roomFor } from "../tenants/account-limits";
 
 /** The ACLs that one filter has deleted. */
@@ -29,10 +28,8 @@ export function* createAclsInSteps(
   newUuid: NewUuid,
   requestingTenant?: string,
 ): Steps<Decision<ApiError[]>> {
-  // `takeRoom` counts one more ACL against the tenant's limit, and returns an error if that is exceeded. `tooOld` is an error
-  // while the cluster's feature level lacks ACLs.
+  // `takeRoom` counts one more ACL against the tenant's limit, and returns an error if that is exceeded.
   const takeRoom = roomFor("acls", image, requestingTenant);
-  const tooOld = securityTooOld(image);
   const requestedKeys = new Set(creations.map(aclContentKey));
   const existing = new Set<string>();
   let compared = 0;
@@ -57,7 +54,7 @@ export function* createAclsInSteps(
   const reply: ApiError[] = [];
   for (const acl of creations) {
     yield;
-    reply.push(tooOld ?? create(acl) ?? noError);
+    reply.push(create(acl) ?? noError);
   }
   return { records: written.all, reply };
 }

@@ -1,12 +1,10 @@
 import { KafkaError } from "@moldau/base";
-import { record, SECURITY_FEATURE } from "@moldau/metadata";
 import { World } from "../testing/world";
 import { alterScramCredentials } from "./alter-scram-credentials";
 
 let world: World;
 beforeEach(() => {
   world = new World();
-  world.apply([record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 })]);
 });
 
 const SHA_256 = 1;
@@ -68,17 +66,6 @@ it("gives each user the code of Apache Kafka, and alters the others", () => {
     new: 0,
   });
   expect(users()).toEqual(["here: 1", "new: 1"]);
-});
-
-it("writes nothing that nodes of older releases cannot read", () => {
-  const old = new World();
-  const request = { upsertions: [set("alice")], deletions: [] };
-  const { records, reply } = alterScramCredentials(old.image, request, () => {
-    throw new Error("no keys are needed");
-  });
-  expect(records).toEqual([]);
-  expect(reply).toMatchObject([{ user: "alice", errorCode: KafkaError.UNSUPPORTED_VERSION }]);
-  expect(reply[0]!.errorMessage).toMatch(/moldau cluster finalize/);
 });
 
 it("bounds what one request writes", () => {

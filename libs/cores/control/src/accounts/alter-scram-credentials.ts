@@ -3,7 +3,6 @@ import { type MetadataImage, type MetadataRecord, record, ScramMechanismCode, st
 import type { AlterUserScramCredentialsRequest } from "@moldau/protocol";
 import { USER_TYPE } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError, RECORDS_PER_REQUEST_MAX, WrittenRecords } from "../decision";
-import { securityTooOld } from "./security-level";
 import { roomFor } from "../tenants/account-limits";
 
 type Deletion = AlterUserScramCredentialsRequest["deletions"][number];
@@ -43,11 +42,10 @@ export function* alterScramCredentialsInSteps(
   const takeRoom = roomFor("users", image, requestingTenant);
   const isNew = (user: string) =>
     !image.scramCredentials.has(user) && !storedDocuments.tenantMembers.member.read(image, USER_TYPE + user);
-  const tooOld = securityTooOld(image);
   // Each user has an error, or a function that builds its record. The function runs later, because it computes hashes.
   const changes = new Map<string, (() => MetadataRecord) | ApiError>();
   const plan = (name: string, problem: ApiError | undefined, change: () => MetadataRecord) =>
-    changes.set(name, changes.has(name) ? twice : (tooOld ?? problem ?? change));
+    changes.set(name, changes.has(name) ? twice : (problem ?? change));
   for (const deletion of request.deletions) {
     yield;
     const { name, mechanism } = deletion;

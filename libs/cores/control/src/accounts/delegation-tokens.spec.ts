@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { record, SECURITY_FEATURE, storedDocuments } from "@moldau/metadata";
+import { record, storedDocuments } from "@moldau/metadata";
 import { World } from "../testing/world";
 import {
   createDelegationToken,
@@ -15,7 +15,6 @@ const NOW = 1_700_000_000_000;
 let world: World;
 beforeEach(() => {
   world = new World();
-  world.apply([record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 })]);
 });
 
 function create(
@@ -106,10 +105,4 @@ it("one requester cannot fill the memory of all nodes", () => {
   world.apply(Array.from({ length: 10_000 }, (_, i) => record("DelegationTokenRecord", { ...token, tokenId: `${i}` })));
   expect(create("more").errorCode).toBe(KafkaError.POLICY_VIOLATION);
   expect(create("other", { requester: "User:bob" }).errorCode).toBe(0);
-});
-
-it("writes nothing that nodes of older releases cannot read", () => {
-  world = new World();
-  expect(create("t").errorCode).toBe(KafkaError.UNSUPPORTED_VERSION);
-  expect(world.image.delegationTokens.size).toBe(0);
 });

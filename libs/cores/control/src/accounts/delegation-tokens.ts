@@ -3,7 +3,6 @@ import { type DelegationTokenImage, type MetadataImage, type MetadataRecord, rec
 import { tenantOf } from "@moldau/tenants";
 import { roomOfUsers } from "../tenants/account-limits";
 import { type Decision, WrittenRecords } from "../decision";
-import { securityTooOld } from "./security-level";
 
 /** Configured lifetimes of delegation tokens. Without delegation.token.secret.key there are no settings, and no tokens. */
 export interface TokenSettings {
@@ -55,8 +54,6 @@ export function createDelegationToken(
 ): Decision<TokenAnswer> {
   if (!asked.renewers.every((each) => USER.test(each))) return rejected(KafkaError.INVALID_PRINCIPAL_TYPE);
   if (settings === undefined) return rejected(KafkaError.DELEGATION_TOKEN_AUTH_DISABLED);
-  const tooOld = securityTooOld(image);
-  if (tooOld !== undefined) return rejected(tooOld.errorCode);
   let existing = 0;
   for (const { requester } of image.delegationTokens.values()) if (requester === asked.requester) existing++;
   if (existing >= TOKENS_PER_REQUESTER_MAX) return rejected(KafkaError.POLICY_VIOLATION);

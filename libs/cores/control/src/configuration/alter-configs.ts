@@ -5,8 +5,6 @@ import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from "@molda
 import { type ApiError, apiError, type Decision, noError, policyViolation, WrittenRecords } from "../decision";
 import { elrAfterMinIsrChange, MIN_ISR } from "../replicas/eligible-replicas";
 import { type ControlSettings, elrEnabled } from "./settings";
-import { deduplicationUnavailable } from "./deduplication";
-import { tieringUnavailable } from "./tiering";
 
 type ConfigSettings = Pick<ControlSettings, "configRules" | "topicDefaults">;
 
@@ -165,11 +163,7 @@ function* alter<C>(
     const values = wanted as ReadonlyMap<string, string>;
     const unsafe = elrEnabled(image) ? unsafeMinIsr(resource, current, values) : undefined;
     if (unsafe !== undefined) return resultOf(apiError(KafkaError.INVALID_CONFIG, unsafe));
-    const invalid =
-      settings.configRules.validate(resourceType, resourceName, values, current) ??
-      (resourceType === ConfigResourceType.TOPIC
-        ? (tieringUnavailable(image, values) ?? deduplicationUnavailable(image, values))
-        : undefined);
+    const invalid = settings.configRules.validate(resourceType, resourceName, values, current);
     if (invalid !== undefined) return resultOf(invalid);
     const violation =
       request.policies && policyViolation(yield* violationOf(request.policies, image, resource, values));

@@ -1,24 +1,8 @@
 import { atOnce, KafkaError, type Steps, type Uuid } from "@moldau/base";
-import {
-  clusterFeatures,
-  firstOwnProducerId,
-  isOwnFeature,
-  type MetadataImage,
-  type MetadataRecord,
-  MIRROR_FEATURE,
-  QUEUE_FEATURE,
-  record,
-  SECURITY_FEATURE,
-  TENANT_FEATURE,
-  TIERING_FEATURE,
-} from "@moldau/metadata";
-import { policiesOf } from "@moldau/policies";
+import { clusterFeatures, isOwnFeature, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
 import type { UpdateFeaturesRequest } from "@moldau/protocol";
-import { tenantsOf } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { elrSafetyRecords, clearElrs } from "../replicas/eligible-replicas";
-import { finalizedTenantUse } from "../tenants/finalized-settings";
-import { deduplicatingTopicOf } from "./deduplication";
 import { type ControlSettings, elrEnabled } from "./settings";
 
 /** The Raft quorum decides the level of this feature. */
@@ -28,8 +12,8 @@ type FeatureSettings = Pick<ControlSettings, "topicDefaults">;
 
 /**
  * The first records of a new cluster, written by its first active controller; none if the cluster already has an id. `formatted`
- * has the feature levels and accounts that were chosen before the first start. If no level was chosen, the features get their
- * initial levels.
+ * has the feature levels and accounts that were chosen before the first start. If no level was chosen, Kafka's features get
+ * their initial levels.
  */
 export function bootstrapRecords(
   image: MetadataImage,
@@ -43,8 +27,9 @@ export function bootstrapRecords(
   for (const { name, value } of formatted)
     if (name === "FeatureLevelRecord") chosen.set(value.name, value.featureLevel);
   for (const [name, { min, max, initial }] of clusterFeatures) {
-    // A newer Kafka may have chosen levels that do not exist here. It knows nothing of Moldau's own features.
-    const isChosen = chosen.size > 0 && !isOwnFeature(name) && name !== KRAFT_FEATURE;
+    if (isOwnFeature(name)) continue;
+    // A newer Kafka may have chosen levels that do not exist here.
+    const isChosen = chosen.size > 0 && name !== KRAFT_FEATURE;
     const featureLevel = isChosen ? Math.min(max, Math.max(min, chosen.get(name) ?? 0)) : initial;
     if (featureLevel > 0) records.push(record("FeatureLevelRecord", { name, featureLevel }));
     if (name === ELR_FEATURE && featureLevel > 0) records.push(...elrSafetyRecords(image, settings));
@@ -104,7 +89,7 @@ export function* updateFeaturesInSteps(
       );
     }
     if (level > current && upgradeType !== UpgradeType.UPGRADE) return refuse("Can't downgrade to a newer version.");
-    const obstacle = level < current ? downgradeObstacle(image, feature, upgradeType) : undefined;
+    const obstacle = level < current ? downgradeObstacle(feature, upgradeType) : undefined;
     if (obstacle !== undefined) return refuse(obstacle);
     if (level !== current) records.push(record("FeatureLevelRecord", { name: feature, featureLevel: level }));
     return { feature, ...noError };
@@ -130,28 +115,12 @@ export function updateFeatures(...request: Parameters<typeof updateFeaturesInSte
   return atOnce(updateFeaturesInSteps(...request));
 }
 
-/** Returns the reason why the feature's level cannot be lowered now, or undefined if it can. */
-function downgradeObstacle(image: MetadataImage, feature: string, upgradeType: number): string | undefined {
+/** Returns the reason why the feature's level cannot be lowered, or undefined if it can. */
+function downgradeObstacle(feature: string, upgradeType: number): string | undefined {
   if (feature === "metadata.version") {
     return upgradeType === UpgradeType.UNSAFE_DOWNGRADE
       ? "Unsafe metadata downgrade is not supported in this version."
       : "Refusing to perform the requested downgrade because it might delete metadata information.";
   }
-  if (feature === SECURITY_FEATURE)
-    return "It cannot be lowered: the log may contain users and ACLs, which older releases cannot read.";
-  if (feature === TIERING_FEATURE)
-    return "It cannot be lowered: topics may have records in remote storage, which older releases cannot read.";
-  // The first mirror sets this id, so it shows that the cluster has had a mirror.
-  if (feature === MIRROR_FEATURE && firstOwnProducerId(image) > 0)
-    return "It cannot be lowered: topics may have been mirrored, which older releases do not support.";
-  if (feature === TENANT_FEATURE && tenantsOf(image).size > 0)
-    return "It cannot be lowered until all tenants are deleted and forgotten.";
-  if (feature === TENANT_FEATURE && policiesOf(image).size > 0)
-    return "It cannot be lowered until all topic policies are deleted.";
-  if (feature !== QUEUE_FEATURE) return undefined;
-  const deduplicating = deduplicatingTopicOf(image);
-  if (deduplicating !== undefined)
-    return `It cannot be lowered until moldau.deduplication.ms is removed from all topics, such as ${deduplicating}.`;
-  const tenantUse = finalizedTenantUse(image);
-  return tenantUse === undefined ? undefined : `It cannot be lowered while ${tenantUse}.`;
+  return isOwnFeature(feature) ? "It cannot be lowered, because the feature is always enabled." : undefined;
 }

@@ -1,27 +1,12 @@
-import { isTrue, KafkaError } from "@moldau/base";
+import { isTrue } from "@moldau/base";
 import {
   bucketClaimOf,
   type MetadataImage,
   SHARE_GROUP_STATE_TOPIC,
-  TIERING_FEATURE,
   TRANSACTION_STATE_TOPIC,
   ConfigResourceType,
 } from "@moldau/metadata";
-import { type ApiError, apiError } from "../decision";
 import { type ControlSettings, topicConfig } from "./settings";
-
-/**
- * Rejects tiered storage until the cluster is finalized. A broker of an older release would delete a tiered topic's segments
- * without uploading them.
- */
-export function tieringUnavailable(image: MetadataImage, values: ReadonlyMap<string, string>): ApiError | undefined {
-  const isTiered = isTrue(values.get("remote.storage.enable"));
-  if (!isTiered || (image.features.get(TIERING_FEATURE) ?? 0) > 0) return undefined;
-  return apiError(
-    KafkaError.INVALID_CONFIG,
-    `Tiered storage needs the feature ${TIERING_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`,
-  );
-}
 
 /** Whether the leaders of a topic keep its records in the bucket, as tiered segments or as the copy of a compacted log. */
 export function usesBucket(

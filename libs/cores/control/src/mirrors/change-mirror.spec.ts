@@ -1,12 +1,10 @@
 import { KafkaError } from "@moldau/base";
 import {
   firstOwnProducerId,
-  MIRROR_FEATURE,
   type MirrorChange,
   mirroredTopicOf,
   mirrorsOf,
   mirrorSourceOf,
-  record,
   standbysOf,
   storedDocuments,
 } from "@moldau/metadata";
@@ -41,14 +39,8 @@ function promote(): string {
 beforeEach(() => {
   world = new World();
   world.node(1);
-  world.apply([record("FeatureLevelRecord", { name: MIRROR_FEATURE, featureLevel: 1 })]);
   change(create);
   change({ kind: "add-topic", topic });
-});
-
-it("needs the feature", () => {
-  world = new World();
-  expect(change(create).errorMessage).toMatch(/moldau cluster finalize/);
 });
 
 it("moves the producer ids once, and stores long settings whole", () => {

@@ -1,7 +1,7 @@
 /** Stores and removes topic policies, which are the rules that an administrator sets for new and changed topics. */
 import { KafkaError } from "@moldau/base";
 import type { PolicyRequest, TopicPolicy } from "@moldau/extensions";
-import { type MetadataImage, storedDocuments, TENANT_FEATURE } from "@moldau/metadata";
+import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 import { type CompileNamePattern, policiesOf, policyProblem } from "@moldau/policies";
 import { tenantNamed } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
@@ -29,10 +29,6 @@ export function unknownPolicy(name: string): ApiError {
 }
 
 function policyRejection(image: MetadataImage, policy: TopicPolicy, compile: CompileNamePattern): ApiError | undefined {
-  if (!image.features.has(TENANT_FEATURE)) {
-    const message = `Policies need the feature ${TENANT_FEATURE} at level 1. Upgrade all nodes, then run moldau cluster finalize.`;
-    return apiError(KafkaError.UNSUPPORTED_VERSION, message);
-  }
   const problem = policyProblem(policy, compile);
   if (problem !== undefined) return apiError(KafkaError.INVALID_REQUEST, problem);
   const policies = policiesOf(image);

@@ -1,6 +1,6 @@
 import { atOnce, KafkaError } from "@moldau/base";
 import type { TopicPolicy } from "@moldau/extensions";
-import { MIRROR_FEATURE, type MirrorChange, record, storedDocuments, TENANT_FEATURE } from "@moldau/metadata";
+import { type MirrorChange, storedDocuments } from "@moldau/metadata";
 import { type CompileNamePattern, policiesOf, policiesOfTenant, PolicyCheck } from "@moldau/policies";
 import { alterConfigs, incrementalAlterConfigs } from "../configuration/alter-configs";
 import { changeMirror } from "../mirrors/change-mirror";
@@ -57,10 +57,7 @@ const violated = (name = "t") =>
 beforeEach(() => {
   world = new World();
   for (const id of [1, 2, 3, 4]) world.node(id);
-  world.apply([
-    record("FeatureLevelRecord", { name: TENANT_FEATURE, featureLevel: 1 }),
-    storedDocuments.tenants.tenant.record({ name: "shop", prefix: "shop.", limits: {} }, "shop"),
-  ]);
+  world.apply([storedDocuments.tenants.tenant.record({ name: "shop", prefix: "shop.", limits: {} }, "shop")]);
 });
 
 describe("a new topic", () => {
@@ -221,7 +218,6 @@ describe("an existing topic", () => {
 });
 
 it("checks the topics of a mirror", () => {
-  world.apply([record("FeatureLevelRecord", { name: MIRROR_FEATURE, featureLevel: 1 })]);
   const change = (what: MirrorChange) =>
     world.decide(
       changeMirror({ ...world.context, nowMs: 1, compileNamePattern: compile, policies: policies() }, "m", what),

@@ -1,21 +1,18 @@
 import { kafkaErrorName } from "@moldau/base";
 import { type OfferChange, offerStatesOf, type TenantChange } from "@moldau/extensions";
-import { QUEUE_FEATURE, record, storedDocuments } from "@moldau/metadata";
+import { record, storedDocuments } from "@moldau/metadata";
 import { aliasTableOf, describeTenants, tenantsOf } from "@moldau/tenants";
 import { World } from "../testing/world";
 import { deleteTopics } from "../topics/delete-topics";
 import { changeTenant } from "./change-tenant";
-import { finalizedTenantUse } from "./finalized-settings";
 import { tenantCollision } from "./partition-limits";
 
 const ORDERS = { owner: "shop", topic: "orders", reader: "billing" };
-const feature = (featureLevel: number) => record("FeatureLevelRecord", { name: QUEUE_FEATURE, featureLevel });
 
 function twoTenants() {
   const world = new World();
   const topics = ["shop.orders", "shop.stock", "billing.bills", "rates", "__consumer_offsets"];
   world.apply([
-    feature(1),
     ...["shop", "billing"].map((name) =>
       storedDocuments.tenants.tenant.record({ name, prefix: `${name}.`, limits: {} }, name),
     ),
@@ -114,17 +111,3 @@ it.each([
     expect(states().sort()).toEqual(["accepted", "offered"]);
   },
 );
-
-it("needs the feature for offers and for the limits that older nodes ignore, and then keeps it", () => {
-  const { world, change } = twoTenants();
-  world.apply([feature(0)]);
-  expect(change({ action: "offer", ...ORDERS })).toMatch(/^UNSUPPORTED_VERSION .*finalize/);
-  expect(change({ action: "alter", name: "shop", limits: { groups: 1 } })).toMatch(/^UNSUPPORTED_VERSION --max-groups/);
-  expect(change({ action: "alter", name: "shop", limits: { partitions: 9 } })).toBe("NONE");
-  expect(finalizedTenantUse(world.image)).toBeUndefined();
-  world.apply([feature(1)]);
-  change({ action: "offer", topic: "rates", reader: "shop" });
-  expect(finalizedTenantUse(world.image)).toMatch(/offered/);
-  change({ action: "alter", name: "shop", limits: {}, isStrict: true });
-  expect(finalizedTenantUse(world.image)).toMatch(/--strict/);
-});

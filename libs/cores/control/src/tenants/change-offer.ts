@@ -18,7 +18,6 @@ import {
   offerRecords,
   offerRemoval,
   offersBy,
-  offersUnavailable,
   ownedTopicOf,
   tenantNamed,
   tenantNameProblem,
@@ -39,8 +38,6 @@ const ALIASES_MAX = 2_000;
  * exists already succeeds.
  */
 export function changeOffer(image: MetadataImage, change: OfferChange): Outcome {
-  const unavailable = offersUnavailable(image);
-  if (unavailable !== undefined) return unavailable;
   const reader = tenantNamed(image, change.reader);
   if (reader === undefined) return apiError(RESOURCE_NOT_FOUND, `The tenant ${change.reader} does not exist.`);
   switch (change.action) {

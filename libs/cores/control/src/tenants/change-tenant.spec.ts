@@ -1,13 +1,12 @@
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import type { TenantChange } from "@moldau/extensions";
-import { aclPolicyRecord, record, TENANT_FEATURE } from "@moldau/metadata";
+import { aclPolicyRecord, record } from "@moldau/metadata";
 import { describeTenants, tenantOf, tenantsOf } from "@moldau/tenants";
-import { updateFeatures } from "../configuration/features";
 import { World } from "../testing/world";
 import { createPartitions } from "../topics/create-partitions";
 import { changeTenant } from "./change-tenant";
 
-function secured({ feature = 1, securityProtocol = 2, hasAuthorizer = true } = {}) {
+function secured({ securityProtocol = 2, hasAuthorizer = true } = {}) {
   const world = new World();
   world.node(1);
   const endPoints = [{ name: "CLIENTS", host: "gateway", port: 9092, securityProtocol }];
@@ -15,7 +14,6 @@ function secured({ feature = 1, securityProtocol = 2, hasAuthorizer = true } = {
   world.apply([
     record("RegisterBrokerRecord", { ...gateway, fenced: false, inControlledShutdown: false }),
     record("NodeRolesRecord", { nodeId: 9, roles: ["gateway"] }),
-    record("FeatureLevelRecord", { name: TENANT_FEATURE, featureLevel: feature }),
     aclPolicyRecord(hasAuthorizer ? { superUsers: ["User:ops-root"], opensUncovered: false } : undefined),
   ]);
   /** The error and its message, or "NONE". */
@@ -47,7 +45,6 @@ const acl = (user: string, resourceName: string, type = "User") =>
 const aclsOf = ({ image }: World) => [...image.acls.values()].map((each) => `${each.principal} ${each.resourceName}`);
 
 it.each([
-  [{ feature: 0 }, /^UNSUPPORTED_VERSION .*moldau cluster finalize/],
   [{ securityProtocol: 0 }, /^SECURITY_DISABLED Tenants need authentication/],
   [{ hasAuthorizer: false }, /^SECURITY_DISABLED .*authorizer.class.name/],
 ])("rejects a tenant in a cluster with %j", (options, error) => {
@@ -170,16 +167,10 @@ it("blocks the users of a deleted tenant until it is forgotten", () => {
   expect(change({ action: "create", name: "other", prefix: "shop." })).toMatch("moldau tenant forget shop");
   expect(change({ action: "create", name: "shop", prefix: "new." })).toMatch("moldau tenant forget shop");
 
-  const lower = { feature: TENANT_FEATURE, maxVersionLevel: 0, upgradeType: 2, allowDowngrade: false };
-  const lowering = () =>
-    updateFeatures(world.image, world.settings, { timeoutMs: 0, validateOnly: true, featureUpdates: [lower] }).reply;
-  expect(lowering().errorMessage).toMatch("until all tenants are deleted and forgotten");
-
   expect(change({ action: "create", name: "shop" })).toBe("NONE");
   expect(tenantOf("ada")).toEqual(blocked);
   change({ action: "delete", name: "shop", keepTopics: true });
   change({ action: "forget", name: "shop" });
-  expect([tenantOf("ada"), tenantOf("shop.certificate"), lowering().errorCode]).toEqual([undefined, undefined, 0]);
 });
 
 it("limits a tenant's partitions within and across requests", () => {

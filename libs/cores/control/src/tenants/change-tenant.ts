@@ -15,14 +15,7 @@ import {
   type TenantLimitChanges,
   type TenantLimits,
 } from "@moldau/extensions";
-import {
-  clusterAclPolicy,
-  hasRole,
-  type MetadataImage,
-  type MetadataRecord,
-  storedDocuments,
-  TENANT_FEATURE,
-} from "@moldau/metadata";
+import { clusterAclPolicy, hasRole, type MetadataImage, type MetadataRecord, storedDocuments } from "@moldau/metadata";
 import { policiesOf } from "@moldau/policies";
 import {
   collidesWithPrefix,
@@ -40,7 +33,6 @@ import {
 } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { changeOffer, offerRemovalsOfTenant } from "./change-offer";
-import { settingsUnavailable } from "./finalized-settings";
 import { accountRemovals, grantRemovals } from "./tenant-accounts";
 import { liftingWithdrawals } from "./tenant-quotas";
 
@@ -101,16 +93,12 @@ function create(image: MetadataImage, change: Change<"create">): Outcome {
     userConflict(image, { ...change, prefix });
   if (conflict !== undefined) return apiError(INVALID_REQUEST, conflict);
   const empty = { name, prefix, limits: {}, ...(change.isDeleted && { isDeleted: true }) };
-  return store(image, altered(empty, change));
-}
-
-function store(image: MetadataImage, tenant: Tenant): Outcome {
-  return settingsUnavailable(image, tenant) ?? [storedTenant.record(tenant, tenant.name)];
+  return [storedTenant.record(altered(empty, change), name)];
 }
 
 function alter(image: MetadataImage, tenant: Tenant, change: Change<"alter">): Outcome {
-  const stored = store(image, altered(tenant, change));
-  if (!Array.isArray(stored) || !change.isStrict || tenant.isStrict) return stored;
+  const stored = [storedTenant.record(altered(tenant, change), tenant.name)];
+  if (!change.isStrict || tenant.isStrict) return stored;
   return [...stored, ...liftingWithdrawals(image, (principal) => tenantOf(image, principal)?.name === tenant.name)];
 }
 
@@ -123,10 +111,6 @@ function altered(
 
 function whyUnavailable(image: MetadataImage): ApiError | undefined {
   const rejected = (code: KafkaErrorCode, needed: string) => apiError(code, `Tenants need ${needed}.`);
-  if (!image.features.has(TENANT_FEATURE)) {
-    const remedy = "Upgrade all nodes, then run moldau cluster finalize";
-    return rejected(KafkaError.UNSUPPORTED_VERSION, `the feature ${TENANT_FEATURE} at level 1. ${remedy}`);
-  }
   const identifiesClients = [...image.brokers.values()].some(
     (node) =>
       hasRole(node, "gateway") &&

@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { QUEUE_FEATURE, record, storedDocuments } from "@moldau/metadata";
+import { storedDocuments } from "@moldau/metadata";
 import { alterClientQuotas, type QuotaRequester } from "../configuration/alter-client-quotas";
 import { noError } from "../decision";
 import { World } from "../testing/world";
@@ -64,7 +64,6 @@ describe.each<[Entity, Entity, number, boolean]>([
 );
 
 function becomeStrict(): number[] {
-  world.apply([record("FeatureLevelRecord", { name: QUEUE_FEATURE, featureLevel: 1 })]);
   expect(
     world.decide(changeTenant(world.image, { action: "alter", name: "shop", limits: {}, isStrict: true })),
   ).toEqual(noError);

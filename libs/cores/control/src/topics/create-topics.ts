@@ -33,8 +33,6 @@ import { hasStateTopicName } from "@moldau/extensions";
 import { type MayUseTopic, mayUseAnyTopic } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
-import { deduplicationUnavailable } from "../configuration/deduplication";
-import { tieringUnavailable } from "../configuration/tiering";
 import { UNDELETE_KEY, undeleteTopic } from "./deleted-topics";
 import { PartitionLimits, tenantCollision } from "../tenants/partition-limits";
 import { collisionFinder } from "./topic-collisions";
@@ -251,14 +249,12 @@ function readConfigs(
 
 /** Adds the bounds of the policies, which can only be compared with valid values. */
 function validConfigs(
-  { image, settings, policies, adjustableConfigs }: CreateTopicsContext,
+  { settings, policies, adjustableConfigs }: CreateTopicsContext,
   name: string,
   named: ReadonlyMap<string, string>,
 ): ReturnType<typeof readConfigs> {
   const problemOf = (values: ReadonlyMap<string, string>) =>
-    settings.configRules.validate(ConfigResourceType.TOPIC, name, values) ??
-    tieringUnavailable(image, values) ??
-    deduplicationUnavailable(image, values);
+    settings.configRules.validate(ConfigResourceType.TOPIC, name, values);
   const problem = problemOf(named);
   if (problem !== undefined) return { error: problem };
   const values = policies?.withBounds(name, named, adjustableConfigs) ?? named;

@@ -356,13 +356,6 @@ export const MIRROR_NOTES = {
     cause: "The mirror's user lacks Describe on the source's cluster, so ACLs are not copied.",
     remedy: GRANT,
   },
-  "acls-unstorable": {
-    level: "warning",
-    kind: "acl",
-    text: ({ problem }: { problem: string }) => `ACLs are not copied. ${problem}`,
-    cause: "This cluster cannot store ACLs yet.",
-    remedy: "Upgrade all nodes, and run `moldau cluster finalize`.",
-  },
   "acls-unsupported": {
     level: "warning",
     kind: "acl",

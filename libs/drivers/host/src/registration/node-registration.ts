@@ -8,14 +8,11 @@ import {
   clusterFeatures,
   EPHEMERAL_MARKER,
   historyIdOf,
-  MIRROR_FEATURE,
-  QUEUE_FEATURE,
-  TENANT_FEATURE,
   PLACEMENT_MARKER,
   poolMarker,
   portOffsetMarker,
+  REGISTERED_LEVELS,
   SELF_MARKER,
-  SHARE_FEATURE,
 } from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
 import { alignedDelayMs } from "@moldau/timers";
@@ -304,10 +301,7 @@ class Registration implements NodeRegistration {
         previousIncarnationIds: [...(this.#options.previousIncarnationIds ?? [])],
         lostLogs: this.#options.lostLogs,
         hasCopiedDirs: this.#options.hasCopiedDirs,
-        shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
-        mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
-        tenantVersion: clusterFeatures.get(TENANT_FEATURE)!.max,
-        queueVersion: clusterFeatures.get(QUEUE_FEATURE)!.max,
+        ...REGISTERED_LEVELS,
         ...applied,
       },
       this.#call(),

@@ -241,11 +241,10 @@ it("brings users and their permissions along, or leaves them out", async () => {
   const imported = await run("--kafka-data", kafka, "--data-dir", out);
   expect(imported.said).toContain("1 ACLs, 1 SCRAM credentials, 1 delegation tokens");
   expect(imported.said).toContain("-o authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
-  const { acls, scramCredentials, delegationTokens, features } = seeded(imported);
+  const { acls, scramCredentials, delegationTokens } = seeded(imported);
   expect([...acls.keys()]).toEqual(["AAAAAAAAAAAAAAAAAAAAAg"]);
   expect(scramCredentials.get("a")?.get(1)).toEqual({ salt: key, storedKey: key, serverKey: key, iterations: 4096 });
   expect([...delegationTokens.keys()]).toEqual(["t"]);
-  expect(features.get("moldau.security.version")).toBe(1);
   rmSync(out, { recursive: true });
   const open = await run("--kafka-data", kafka, "--data-dir", out, "--without-security");
   expect(open.said).toContain("are skipped");

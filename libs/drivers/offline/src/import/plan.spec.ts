@@ -223,11 +223,6 @@ it("translates metadata: no leaders, owner epochs above Kafka's leader epochs, f
     ["metadata.version", 25],
     ["streams.version", 1],
     ["group.version", 1],
-    ["moldau.security.version", 1],
-    ["moldau.tiering.version", 1],
-    ["moldau.mirror.version", 1],
-    ["moldau.tenant.version", 1],
-    ["moldau.queue.version", 1],
   ]);
   expect(made.partition(OFFSETS, 0)).toMatchObject({
     replicas: [1],

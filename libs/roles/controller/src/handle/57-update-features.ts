@@ -12,9 +12,9 @@ export const updateFeatures = controllerApi({
   read: readUpdateFeaturesRequest,
   write: writeUpdateFeaturesResponse,
   needs: AclOperation.ALTER,
-  async answer(request, { queue, quorum, settings, olderReleases }) {
+  async answer(request, { queue, quorum, settings, unsupportedLevels }) {
     const problem =
-      (await olderReleases(request.featureUpdates)) ??
+      (await unsupportedLevels(request.featureUpdates)) ??
       (request.validateOnly ? undefined : raiseKraftVersion(request, quorum));
     if (problem !== undefined) {
       // Results by feature, which versions 0 and 1 have, list only the features that were finalized.

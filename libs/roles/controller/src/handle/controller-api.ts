@@ -21,7 +21,7 @@ import type { Balancer } from "../balancer/start-balancer";
 import type { DelegationTokens } from "../delegation-tokens";
 import type { ControllerQueue } from "../metadata/controller-queue";
 import type { Quorum, VoterChanges } from "../quorum";
-import type { WantedLevel } from "../nodes/older-releases";
+import type { WantedLevel } from "../nodes/unsupported-levels";
 import type { surveyLogs, SurveyRequest } from "../replicas/survey-logs";
 import { runInTurns, nextTurn } from "../turns";
 import { recordChange } from "./audited-changes";
@@ -51,7 +51,7 @@ export interface ControllerContext {
   image(): MetadataImage;
   surveyLogs(request: SurveyRequest): ReturnType<typeof surveyLogs>;
   /** Why some node cannot work with these feature levels; undefined if all can. */
-  olderReleases(wanted: readonly WantedLevel[]): Promise<string | undefined>;
+  unsupportedLevels(wanted: readonly WantedLevel[]): Promise<string | undefined>;
   /** Whether a name is an IP address or can be resolved. */
   isHost(name: string): Promise<boolean>;
 }

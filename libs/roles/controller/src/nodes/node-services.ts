@@ -13,7 +13,7 @@ import {
   reportRecordLoss,
   reportRewinds,
 } from "@moldau/control";
-import type { MetadataImage } from "@moldau/metadata";
+import { isTooOldHeartbeat, isTooOldRegistration, type MetadataImage, tooOldText } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import { type ControllerQueue, isTemporaryFailure, NotActiveError } from "../metadata/controller-queue";
@@ -22,8 +22,7 @@ import type { Quorum } from "../quorum";
 import type { RollCall } from "../replicas/roll-call";
 import { historyObjection, isOtherHistory, isSuperseded } from "./foreign-node";
 import type { WaitingBrokers } from "./waiting-brokers";
-import type { LastHeartbeats } from "./older-releases";
-import { admitOlderNode, isOlderNode, lacksStreamsGroups, OWN_FEATURE_CHECKS } from "./admit-older-node";
+import type { LastHeartbeats } from "./unsupported-levels";
 
 export interface NodeServicesOptions {
   queue: Pick<ControllerQueue, "decide">;
@@ -73,18 +72,6 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       () => ({ errorCode: KafkaError.NOT_CONTROLLER, leaderId: quorum.leaderId }),
     );
 
-  const admitOlder = async (request: RegisterNodeRequest): Promise<string | undefined> => {
-    const { reply: rejection } = await queue.decide((image) => admitOlderNode(image, request));
-    if (rejection === undefined) {
-      const remedy = "upgrade it and run moldau cluster finalize";
-      log.warn(
-        { nodeId: request.nodeId },
-        `share groups and streams groups are disabled because a node runs an older release; ${remedy}`,
-      );
-    }
-    return rejection;
-  };
-
   /**
    * Whether the node has applied metadata that this controller lacks. A node of another cluster is rejected for that reason
    * instead.
@@ -115,6 +102,12 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
       orNotActive(
         async () => {
           const { nodeId, roles, logEpochs } = request;
+          if (isTooOldRegistration(request)) {
+            const errorMessage = tooOldText(`Node ${nodeId}`);
+            log.warn({ nodeId, roles }, `registration rejected: ${errorMessage}`);
+            // Such a node logs the message of this code as an error, and keeps its data.
+            return { ...notRegistered(KafkaError.INVALID_REGISTRATION), errorMessage };
+          }
           // A new process means that the previous one has failed. The other members of its ISRs are probed first, in case they
           // have too.
           if (metadata.image.brokers.get(nodeId)?.incarnationId !== request.incarnationId)
@@ -144,23 +137,9 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           // If the metadata is older than the broker's logs, skip the leader epochs and producer ids that those may already
           // contain.
           if (logEpochs) await queue.decide((image) => continueAboveLogs(image, logEpochs.logs));
-          // A node of an older release turns off the features that it lacks, or is rejected (`tooOld`) if they are in use.
-          const isOlder = isOlderNode(metadata.image, request) || lacksStreamsGroups(metadata.image, request);
-          let tooOld: string | undefined;
-          for (const { lacks, admit } of OWN_FEATURE_CHECKS) {
-            if (tooOld === undefined && lacks(metadata.image, request))
-              tooOld = await queue.decide((image) => admit(image, nodeId)).then(({ reply }) => reply);
-          }
-          if (tooOld === undefined && isOlder) tooOld = await admitOlder(request);
-          const { reply, offset } =
-            tooOld === undefined
-              ? await queue.decide((image) =>
-                  registerNodeInSteps(image, settings, sessions, request, clock.monotonicMs()),
-                )
-              : {
-                  reply: { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage: tooOld, nodeEpoch: -1 },
-                  offset: -1,
-                };
+          const { reply, offset } = await queue.decide((image) =>
+            registerNodeInSteps(image, settings, sessions, request, clock.monotonicMs()),
+          );
           // The epoch of a new registration is the offset of its record.
           const nodeEpoch = reply.nodeEpoch >= 0 ? reply.nodeEpoch : (offset ?? -1);
           if (reply.errorCode === KafkaError.NONE) {
@@ -189,6 +168,8 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
     heartbeat: (request) =>
       orNotActive(
         async () => {
+          // The node was registered by a previous controller. It now registers again, and so learns why it is rejected.
+          if (isTooOldHeartbeat(request)) return notAlive(KafkaError.STALE_BROKER_EPOCH);
           // The same epoch may exist in this history, and belong to a process with other logs.
           if (isOtherHistory(metadata.image, request.historyId)) return notAlive(KafkaError.STALE_BROKER_EPOCH);
           const decide = (image: MetadataImage) =>

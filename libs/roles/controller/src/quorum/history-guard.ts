@@ -1,5 +1,6 @@
 import type { Clock, NodeId } from "@moldau/base";
 import type { ForeignController, RaftAck, RaftEnvelope } from "@moldau/contracts";
+import { tooOldText } from "@moldau/metadata";
 import { judgeSender, type LogIdentity, type RaftMessage, type RaftState } from "@moldau/raft";
 import type { LogHistory } from "./log-history";
 import { conflictText, PeerHistories } from "./peer-histories";
@@ -19,7 +20,7 @@ export interface HistoryGuardOptions {
  * Drops Raft messages from controllers whose log is unrelated to this one, and remembers their senders. Raft assumes that
  * entries with the same index and term are equal, which is false for two logs that were created separately, for example on
  * empty volumes. Each log therefore has a random *history id*, and each message carries the *identity* of its sender's log:
- * that id, and whether the log has data.
+ * that id, and whether the log has data. A message without it is from a controller that is too old, and is dropped too.
  */
 export class HistoryGuard {
   /** "" until the first entry of a new log is committed. */
@@ -42,18 +43,17 @@ export class HistoryGuard {
   /** The response to a message that must be dropped; undefined if Raft may handle it. */
   rejection({ from, clusterId, identity }: RaftEnvelope, message: RaftMessage): RaftAck | undefined {
     const { state, history } = this.options;
-    // A controller of a release before 0.7 sends no identity, only a cluster id, which is empty until its first restart. A
-    // rolling upgrade needs its messages, so they are accepted.
-    const verdict = identity
-      ? judgeSender({ log: state.log, ...history.at(state.commit) }, identity, message)
-      : "accept";
+    if (identity === undefined) {
+      if (this.peers.noteTooOld(from)) this.options.log.error({ nodeId: from }, tooOldText(`Controller ${from}`));
+      return {};
+    }
+    const verdict = judgeSender({ log: state.log, ...history.at(state.commit) }, identity, message);
     const isOtherCluster = clusterId !== this.clusterId && clusterId !== "" && this.clusterId !== "";
     if (verdict === "foreign" || isOtherCluster) {
-      this.onForeign({ nodeId: from, clusterId, historyId: identity?.historyId ?? "" });
+      this.onForeign({ nodeId: from, clusterId, historyId: identity.historyId });
       return { rejectedBy: this.#own() };
     }
-    // Only a voter with an empty disk sends an `inquire` message.
-    this.peers.noteRelated(from, { isEmpty: identity ? !identity.hasData : message.type === "inquire" });
+    this.peers.noteRelated(from, { isEmpty: !identity.hasData });
     return verdict === "ignore" ? {} : undefined;
   }
 
@@ -65,6 +65,10 @@ export class HistoryGuard {
   conflict(): string | undefined {
     const others = this.peers.foreign();
     return others.length === 0 ? undefined : conflictText(this.#own(), others);
+  }
+
+  tooOldControllers(): NodeId[] {
+    return this.peers.tooOld();
   }
 
   /** The controllers without metadata, including this one, in ascending order. */

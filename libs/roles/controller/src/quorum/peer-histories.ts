@@ -32,7 +32,7 @@ export function conflictText(own: ForeignController, others: readonly ForeignCon
 
 /** What the recent messages of the other controllers show about their logs. */
 export class PeerHistories {
-  readonly #seen = new BoundedMap<NodeId, { log: ForeignController | "empty"; atMs: number }>(PEERS_MAX);
+  readonly #seen = new BoundedMap<NodeId, { log: ForeignController | "empty" | "too-old"; atMs: number }>(PEERS_MAX);
 
   constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
 
@@ -43,17 +43,28 @@ export class PeerHistories {
     return known?.historyId !== peer.historyId;
   }
 
+  /** Records a controller whose release does not identify its log. Returns false if that was already known. */
+  noteTooOld(nodeId: NodeId): boolean {
+    const isNews = !this.tooOld().includes(nodeId);
+    this.#seen.set(nodeId, { log: "too-old", atMs: this.clock.monotonicMs() });
+    return isNews;
+  }
+
   noteRelated(nodeId: NodeId, { isEmpty }: { isEmpty: boolean }): void {
     if (isEmpty) this.#seen.set(nodeId, { log: "empty", atMs: this.clock.monotonicMs() });
     else this.#seen.delete(nodeId);
   }
 
   foreign(): ForeignController[] {
-    return this.#recent().flatMap(([, { log }]) => (log === "empty" ? [] : [log]));
+    return this.#recent().flatMap(([, { log }]) => (typeof log === "string" ? [] : [log]));
   }
 
   empty(): NodeId[] {
     return this.#recent().flatMap(([nodeId, { log }]) => (log === "empty" ? [nodeId] : []));
+  }
+
+  tooOld(): NodeId[] {
+    return this.#recent().flatMap(([nodeId, { log }]) => (log === "too-old" ? [nodeId] : []));
   }
 
   #recent() {

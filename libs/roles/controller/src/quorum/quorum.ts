@@ -136,12 +136,14 @@ export interface Quorum {
   /** The id of this node's directory. */
   readonly directoryId: Uuid;
   readonly histories: {
-    /** Set it when the id is committed. Controllers of earlier releases compare nothing else. */
+    /** Set it when the id is committed. */
     clusterId: string;
     readonly identity: LogIdentity;
     /** Names the controllers that belong to another history, and the remedy; undefined if there are none. */
     conflict(): string | undefined;
     emptyControllers(): NodeId[];
+    /** The controllers whose messages are dropped because of their release. */
+    tooOldControllers(): NodeId[];
   };
   /** The addresses of the voters. */
   readonly controllers: readonly ControllerAddress[];

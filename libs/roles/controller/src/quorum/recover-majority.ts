@@ -2,7 +2,7 @@
 import type { NodeId } from "@moldau/base";
 import type { VoterStatus } from "@moldau/contracts";
 import { type MajorityPlan, planMajority, strandedBrokers } from "@moldau/raft";
-import { isUnknownMethod, noContext, type Peers } from "@moldau/rpc";
+import { noContext, type Peers } from "@moldau/rpc";
 
 const CALL_TIMEOUT_MS = 10_000;
 
@@ -28,7 +28,6 @@ export async function inspectQuorum(recovery: MajorityRecovery, lostIds: readonl
   const call = { ...noContext, callerNodeId, deadlineMs: CALL_TIMEOUT_MS };
   const statuses: VoterStatus[] = [];
   const failures = new Map<NodeId, string>();
-  const stillRunning = new Set<NodeId>();
   await Promise.all(
     voterIds.map(async (id) => {
       try {
@@ -36,12 +35,11 @@ export async function inspectQuorum(recovery: MajorityRecovery, lostIds: readonl
         if (status.nodeId === id) statuses.push(status);
         else failures.set(id, `its address belongs to node ${status.nodeId}`);
       } catch (error) {
-        if (isUnknownMethod(error)) stillRunning.add(id);
-        failures.set(id, isUnknownMethod(error) ? "it runs a release before 0.6" : (error as Error).message);
+        failures.set(id, (error as Error).message);
       }
     }),
   );
-  const plan = planMajority({ voterIds, reports: statuses, lostIds: lostIds.filter((id) => !stillRunning.has(id)) });
+  const plan = planMajority({ voterIds, reports: statuses, lostIds });
   const applied = statuses.flatMap(({ waiting }) => waiting?.brokers ?? []);
   const known = [...new Set(applied.map(({ nodeId }) => nodeId))].sort((a, b) => a - b);
   const stranded = plan.kind === "reinstate" ? strandedBrokers(plan.source, applied) : [];

@@ -2,7 +2,7 @@ import { mkdtemp, rename, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { until, useStallFreeTime } from "@moldau/e2e-support";
-import { encodeRaftMessage } from "@moldau/raft";
+import { EMPTY_LOG, encodeRaftMessage } from "@moldau/raft";
 import { NotLeaderError, SupersededError } from "./quorum";
 import { inspectQuorum, reinstateVoter } from "./recover-majority";
 import { bytes, FakeCluster, text, type FakeNode } from "./testing/fake-cluster";
@@ -159,7 +159,7 @@ it("drops messages that are damaged or from another cluster", async () => {
   const leader = await active();
   const epoch = leader.quorum.epoch;
   const message = encodeRaftMessage({ type: "heartbeat", from: 2, to: 1, term: 99, commit: 0, round: 0 });
-  const foreign = { from: 2, to: 1, clusterId: "another", message };
+  const foreign = { from: 2, to: 1, clusterId: "another", identity: EMPTY_LOG, message };
   await cluster.deliver(1, foreign);
   await cluster.deliver(1, { ...foreign, from: 77, clusterId: "test-cluster" });
   await cluster.deliver(1, { ...foreign, clusterId: "test-cluster", message: Uint8Array.of(1, 2, 3) });

@@ -7,21 +7,18 @@ import {
   type KafkaAnswer,
   type MetadataUpdate,
   QuorumDefinition,
+  type RaftEnvelope,
   type RegisterNodeReply,
 } from "@moldau/contracts";
 import type { HealthFinding } from "@moldau/extensions";
 import { type AuditEvent, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
 import {
-  clusterFeatures,
   applyRecords,
   emptyImage,
   imageOf,
   type MetadataImage,
   readMetadataRecord,
-  MIRROR_FEATURE,
-  QUEUE_FEATURE,
-  TENANT_FEATURE,
-  SHARE_FEATURE,
+  REGISTERED_LEVELS,
 } from "@moldau/metadata";
 import { apis, Reader, Writer } from "@moldau/protocol";
 import { createServiceRegistry, type LocalServices, noContext, PeerUnavailable, type Service } from "@moldau/rpc";
@@ -41,6 +38,8 @@ export interface ControllerNode {
 export class RoleCluster {
   readonly audited: AuditEvent[] = [];
   readonly nodes = new Map<number, ControllerNode>();
+  /** The controllers whose Raft messages lose the identity of their log. */
+  readonly withoutIdentity = new Set<number>();
   private readonly registries = new Map<number, LocalServices>();
   private readonly cut = new Set<number>();
 
@@ -75,13 +74,13 @@ export class RoleCluster {
           describe: async () => this.nodes.get(to) ?? Promise.reject(new PeerUnavailable(`${to} is stopped`, false)),
         }),
         quorum: (to: number) => ({
-          step: async (request: never, call: never) => {
+          step: async (request: RaftEnvelope, call: never) => {
             await new Promise((resolve) => setImmediate(resolve));
             const target = this.registries.get(to)?.implementation(QuorumDefinition);
             if (target === undefined || this.cut.has(to) || this.cut.has(nodeId)) {
               throw new PeerUnavailable(`${to} cannot be reached from ${nodeId}`, false);
             }
-            return target.step(request, call);
+            return target.step(this.withoutIdentity.has(nodeId) ? { ...request, identity: undefined } : request, call);
           },
         }),
       } as unknown as RoleContext<"controller">["peers"],
@@ -228,10 +227,7 @@ export async function join(
       logDirs: [],
       previousNodeEpoch: -1,
       previousIncarnationIds: [],
-      shareVersion: clusterFeatures.get(SHARE_FEATURE)!.max,
-      mirrorVersion: clusterFeatures.get(MIRROR_FEATURE)!.max,
-      tenantVersion: clusterFeatures.get(TENANT_FEATURE)!.max,
-      queueVersion: clusterFeatures.get(QUEUE_FEATURE)!.max,
+      ...REGISTERED_LEVELS,
       ...incarnation,
     },
     noContext,
@@ -242,7 +238,15 @@ export async function join(
 
 export function beat(node: Pick<ControllerNode, "service">, nodeId: number, nodeEpoch: number) {
   return node.service.heartbeat(
-    { nodeId, nodeEpoch, metadataOffset: nodeEpoch, wantFence: false, wantShutDown: false, offlineLogDirs: [] },
+    {
+      nodeId,
+      nodeEpoch,
+      metadataOffset: nodeEpoch,
+      metadataEpoch: 1,
+      wantFence: false,
+      wantShutDown: false,
+      offlineLogDirs: [],
+    },
     noContext,
   );
 }

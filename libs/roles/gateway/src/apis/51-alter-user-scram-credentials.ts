@@ -1,6 +1,5 @@
 /** AlterUserScramCredentials, version 0: the controller sets and removes the SCRAM credentials of users. KIP: 554. */
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { accountsProblem } from "@moldau/metadata";
+import type { KafkaErrorCode } from "@moldau/base";
 import { readAlterUserScramCredentialsRequest, writeAlterUserScramCredentialsResponse } from "@moldau/protocol";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { Gateway, Handler } from "../gateway";
@@ -16,16 +15,11 @@ export const alterUserScramCredentials: Handler = (call, gateway) => {
   );
 };
 
-/**
- * Forwards a change of users, ACLs or tokens to the controller. It is rejected until an upgrade is finalized, because the
- * controller may run an older release, which does not know these requests.
- */
+/** Forwards a change of users, ACLs or tokens to the controller. */
 export function changeAccounts(
   call: Call,
   gateway: Gateway,
   refuse: (error: { errorCode: KafkaErrorCode; errorMessage: string }) => Uint8Array[],
 ): Promise<ResponseFrame> | ResponseFrame {
-  const problem = gateway.image.offset < 0 ? undefined : accountsProblem(gateway.image);
-  if (problem !== undefined) return refuse({ errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage: problem });
   return toController(call, gateway, defaultTimeoutMs, (errorCode) => refuse({ errorCode, errorMessage }));
 }

@@ -15,7 +15,7 @@ import { auditedNames } from "@moldau/host";
 import { responseTag } from "@moldau/protocol";
 import { RemoteError } from "@moldau/rpc";
 import { AclOperation, AclResourceType, CLUSTER_NAME } from "@moldau/security";
-import { describeTenants, impactOf, offersUnavailable, tenantOf, tenantsOf } from "@moldau/tenants";
+import { describeTenants, impactOf, tenantOf, tenantsOf } from "@moldau/tenants";
 import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
 import { changeRecoveryMs } from "../routing/forward";
@@ -70,8 +70,7 @@ async function handleOfferChange(call: Call, gateway: Gateway, request: OfferCha
   const { requester } = call;
   const errorMessage = offerDenial(gateway, { requester, own: tenantOf(gateway.image, requester.principal) }, request);
   if (errorMessage !== undefined) return { errorCode: CLUSTER_AUTHORIZATION_FAILED, errorMessage };
-  // A controller without the feature may not know the action.
-  const outcome = offersUnavailable(gateway.image) ?? (await store(call, gateway, request));
+  const outcome = await store(call, gateway, request);
   if (outcome.errorCode !== NONE) return outcome;
   const { action, validateOnly, ...details } = request;
   if (!validateOnly) audit(call, gateway, `${action} ${JSON.stringify(details)}`);

@@ -1,6 +1,6 @@
 import { hasCode, KafkaError } from "@moldau/base";
 import { aliasKeyOf, type MirrorNote, offerText, type TenantDescription } from "@moldau/extensions";
-import { type MirrorChange, QUEUE_FEATURE, TENANT_FEATURE } from "@moldau/metadata";
+import type { MirrorChange } from "@moldau/metadata";
 import { planOffers, planPolicies, planTenants } from "@moldau/mirror";
 import { listed, mirrorNote } from "@moldau/problems";
 import { tenantsOf } from "@moldau/tenants";
@@ -35,9 +35,6 @@ export async function followTenants(
   const fail = (subject: string, reason: string) =>
     failures.set(reason, (failures.get(reason) ?? new Set()).add(subject));
   async function store(subject: string, change: MirrorChange): Promise<void> {
-    // A controller of an earlier release does not know these changes.
-    if (!local.image.features.has(change.kind === "offer" ? QUEUE_FEATURE : TENANT_FEATURE))
-      return void fail(subject, "Upgrade all nodes of this cluster, then run moldau cluster finalize.");
     await local.change(name, change).catch((error: unknown) => {
       const isTemporary = hasCode(error, KafkaError.INVALID_UPDATE_VERSION, KafkaError.REQUEST_TIMED_OUT);
       if (!(error instanceof MirrorError) || isTemporary) throw error;

@@ -1,14 +1,14 @@
 // The source is a stub, because only Apache Kafka stores an ACL that this cluster rejects.
 import { KafkaError } from "@moldau/base";
 import { remedied } from "@moldau/e2e-support";
-import { applyRecords, emptyImage, record, SECURITY_FEATURE } from "@moldau/metadata";
+import { emptyImage } from "@moldau/metadata";
 import { DEFAULT_OPTIONS } from "@moldau/mirror";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType } from "@moldau/security";
 import type { LocalCluster } from "../local-cluster";
 import type { Source } from "../source/source";
 import { readSourceAcls } from "./source-acls";
 
-test("names the ACLs that this cluster cannot store yet, or at all", async () => {
+test("names the ACLs that this cluster cannot store", async () => {
   const acl = {
     principal: "User:*",
     host: "10.0.0.0/99",
@@ -26,10 +26,6 @@ test("names the ACLs that this cluster cannot store yet, or at all", async () =>
       topics: ["orders"],
     });
   const notes = async () => (await read()).notes;
-  await remedied("acls-unstorable", notes, () => {
-    const finalized = record("FeatureLevelRecord", { name: SECURITY_FEATURE, featureLevel: 1 });
-    local.image = applyRecords(local.image, [finalized], { offset: 1, epoch: 0 }).image;
-  });
   await remedied("acls-unsupported", notes, () => (acl.host = "10.0.0.0/8"));
   expect((await read()).wanted).toEqual([{ ...resource, ...acl }]);
 });

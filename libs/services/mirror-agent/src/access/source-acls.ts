@@ -1,6 +1,6 @@
 import { countText, KafkaError, kafkaErrorName } from "@moldau/base";
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
-import { accountsProblem, type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
+import { type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
 import { aclPrefixOf, type AclScope, type AclVerdict, aclVerdict, selectsTopic } from "@moldau/mirror";
 import { ApiKey, readDescribeAclsResponse, writeDescribeAclsRequest } from "@moldau/protocol";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, wordOfCode } from "@moldau/security";
@@ -67,8 +67,6 @@ export async function readSourceAcls(local: LocalCluster, source: Source, mirror
   if (!hasAuthorizer) {
     return without(mirrorNote("acls-unenforced", {}));
   }
-  const problem = accountsProblem(local.image);
-  if (problem !== undefined) return without(mirrorNote("acls-unstorable", { problem }));
   const notes = [
     ...skippedNotes(sorted),
     ...widerNotes(sorted.copied, scope),

@@ -2,7 +2,7 @@ import { addTo, KafkaError, kafkaErrorName, type Uuid } from "@moldau/base";
 import type { MirrorSource } from "@moldau/extensions";
 import { type Admin, createProtocolClient, type ProtocolClient } from "@moldau/client";
 import { MIRROR_CLIENT_ID } from "@moldau/host";
-import { MIRROR_FEATURE } from "@moldau/metadata";
+import { isOwnFeature } from "@moldau/metadata";
 import type { MetadataResponse } from "@moldau/protocol";
 import { calls } from "../calls";
 import { MirrorError } from "../mirror-error";
@@ -64,9 +64,9 @@ export class Source {
     return this.client.admin;
   }
 
-  /** Whether it is a Moldau cluster with mirrors, which have existed since release 0.4. */
+  /** Whether it is a Moldau cluster, and not Apache Kafka. */
   async isMoldau(): Promise<boolean> {
-    return (this.#isMoldau ??= (await this.admin.features()).some(({ name }) => name === MIRROR_FEATURE));
+    return (this.#isMoldau ??= (await this.admin.features()).some(({ name }) => isOwnFeature(name)));
   }
 
   /** Returns the topic from the last response that named it. */

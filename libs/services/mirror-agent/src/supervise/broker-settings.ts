@@ -2,7 +2,7 @@
 import { KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { describeTopic } from "@moldau/config";
-import { ConfigResourceType, hasRole, isActive, TIERING_FEATURE } from "@moldau/metadata";
+import { ConfigResourceType, hasRole, isActive } from "@moldau/metadata";
 import type { ConfigTarget, SourceConfig } from "@moldau/mirror";
 import { within } from "@moldau/timers";
 import { mirrorNote } from "@moldau/problems";
@@ -58,8 +58,7 @@ export async function readTopicDefaults(local: LocalCluster): Promise<Omit<Confi
   const entries = describeTopic(NOTHING, { dynamic: NOTHING, dynamicDefault: NOTHING, static: given });
   return {
     defaults: new Map(entries.map(({ name, value }) => [name, value])),
-    hasTiering:
-      /^true$/i.test(given.get("remote.log.storage.system.enable") ?? "") && local.image.features.has(TIERING_FEATURE),
+    hasTiering: /^true$/i.test(given.get("remote.log.storage.system.enable") ?? ""),
   };
 }
 

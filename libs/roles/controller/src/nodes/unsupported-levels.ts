@@ -1,15 +1,17 @@
 import type { NodeId } from "@moldau/base";
 import type { NodeHeartbeatRequest } from "@moldau/contracts";
-import { isEphemeral, type MetadataImage } from "@moldau/metadata";
+import { isEphemeral, type MetadataImage, SHARE_FEATURE, STREAMS_FEATURE } from "@moldau/metadata";
 import { noContext, type PeersOf } from "@moldau/rpc";
 
-/** Levels that every release supports. Nodes of the first release do not report their levels. */
+/** The levels of release 0.7, which every node supports that may register. They can be finalized while nodes are down. */
 const levelsOfAllReleases: ReadonlyMap<string, number> = new Map([
   ["metadata.version", 25],
   ["kraft.version", 1],
   ["group.version", 1],
   ["transaction.version", 2],
   ["eligible.leader.replicas.version", 1],
+  [SHARE_FEATURE, 2],
+  [STREAMS_FEATURE, 1],
 ]);
 const RESPONSE_WAIT_MS = 3_000;
 
@@ -32,10 +34,10 @@ export interface ClusterNodes {
 
 /**
  * Checks that all nodes support the feature levels that UpdateFeatures would raise. Returns the reasons against that, or
- * undefined. A stopped node of an older release would fail at the first record of the new level, so a node that does not
+ * undefined. A stopped node that lacks a level would fail at its first record, so a node that does not
  * respond blocks the change too. Source: Kafka's QuorumFeatures.reasonNotSupported.
  */
-export async function olderReleases(
+export async function unsupportedLevels(
   cluster: ClusterNodes,
   wanted: readonly WantedLevel[],
 ): Promise<string | undefined> {
@@ -58,14 +60,13 @@ async function reasonOf(
   nodeId: NodeId,
   raised: readonly WantedLevel[],
 ): Promise<string | undefined> {
-  const describe = () => peers.node(nodeId).describe({}, { ...noContext, deadlineMs: RESPONSE_WAIT_MS });
   try {
     const last = heartbeats.get(nodeId);
     const isCurrent = last !== undefined && last.nodeEpoch === image().brokers.get(nodeId)?.epoch;
-    // A node of an older release reports its features only when it is asked, and a gateway may have no listener for that.
-    const { features } = isCurrent
-      ? (last.release ?? (await describe().catch(() => ({ features: [] }))))
-      : await describe();
+    // Controllers send no heartbeats, and a gateway may have no listener at which it could be asked.
+    const { features } =
+      (isCurrent ? last.release : undefined) ??
+      (await peers.node(nodeId).describe({}, { ...noContext, deadlineMs: RESPONSE_WAIT_MS }));
     const known = new Map(features.map(({ name, maxLevel }) => [name, maxLevel]));
     const lacking = raised.find(({ feature, maxVersionLevel }) => maxVersionLevel > (known.get(feature) ?? 0));
     if (lacking === undefined) return undefined;

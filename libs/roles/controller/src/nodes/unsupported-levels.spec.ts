@@ -1,12 +1,12 @@
 import { EPHEMERAL_MARKER } from "@moldau/metadata";
-import { type ClusterNodes, olderReleases } from "./older-releases";
+import { type ClusterNodes, unsupportedLevels } from "./unsupported-levels";
 
-/** A cluster whose nodes say that they support these levels of a new feature; "old": of the first release; "off": do not answer. */
-function clusterOf(nodes: Record<number, number | "old" | "off">): ClusterNodes {
+/** A cluster whose nodes say that they support these levels of a new feature; "off": do not answer. */
+function clusterOf(nodes: Record<number, number | "off">): ClusterNodes {
   const describe = (id: number) => {
     const level = nodes[id]!;
     if (level === "off") return Promise.reject(new Error("unavailable"));
-    const features = level === "old" ? [] : [{ name: "new.version", maxLevel: level }];
+    const features = [{ name: "new.version", maxLevel: level }];
     return Promise.resolve({ given: [], loggers: [], features });
   };
   const ids = Object.keys(nodes).map(Number);
@@ -24,29 +24,30 @@ function clusterOf(nodes: Record<number, number | "old" | "off">): ClusterNodes 
 const wanted = (feature: string, maxVersionLevel: number) => [{ feature, maxVersionLevel }];
 
 it("names the nodes whose release does not support a level", async () => {
-  expect(await olderReleases(clusterOf({ 1: 1, 2: 1 }), wanted("new.version", 1))).toBeUndefined();
-  const problem = await olderReleases(clusterOf({ 1: 1, 2: "old", 3: "off" }), wanted("new.version", 1));
+  expect(await unsupportedLevels(clusterOf({ 1: 1, 2: 1 }), wanted("new.version", 1))).toBeUndefined();
+  const problem = await unsupportedLevels(clusterOf({ 1: 1, 2: 0, 3: "off" }), wanted("new.version", 1));
   expect(problem).toMatch(/^node 2 runs a release that does not support new.version 1: .*; node 3 does not respond/);
-  expect(await olderReleases(clusterOf({ 1: 1, 2: 2 }), wanted("new.version", 2))).toMatch(/^node 1 [^;]*$/);
+  expect(await unsupportedLevels(clusterOf({ 1: 1, 2: 2 }), wanted("new.version", 2))).toMatch(/^node 1 [^;]*$/);
 });
 
 it("asks nobody about levels that every release supports", async () => {
-  expect(await olderReleases(clusterOf({ 1: "off" }), wanted("group.version", 1))).toBeUndefined();
+  const levels = [...wanted("group.version", 1), ...wanted("share.version", 2), ...wanted("streams.version", 1)];
+  expect(await unsupportedLevels(clusterOf({ 1: "off" }), levels)).toBeUndefined();
 });
 
 it("takes the release of a node that cannot be called from a heartbeat of its current registration", async () => {
   const cluster = clusterOf({ 1: "off" });
   const release = { features: [{ name: "new.version", maxLevel: 1 }] };
   cluster.heartbeats.set(1, { nodeEpoch: 6, release });
-  expect(await olderReleases(cluster, wanted("new.version", 1))).toMatch(/^node 1 does not respond/);
-  cluster.heartbeats.set(1, { nodeEpoch: 7 });
-  expect(await olderReleases(cluster, wanted("new.version", 1))).toMatch(/^node 1 runs a release that does not/);
+  expect(await unsupportedLevels(cluster, wanted("new.version", 1))).toMatch(/^node 1 does not respond/);
+  cluster.heartbeats.set(1, { nodeEpoch: 7, release: { features: [] } });
+  expect(await unsupportedLevels(cluster, wanted("new.version", 1))).toMatch(/^node 1 runs a release that does not/);
   cluster.heartbeats.set(1, { nodeEpoch: 7, release });
-  expect(await olderReleases(cluster, wanted("new.version", 1))).toBeUndefined();
+  expect(await unsupportedLevels(cluster, wanted("new.version", 1))).toBeUndefined();
 });
 
 it("does not wait for an ephemeral node that has ended", async () => {
   const brokers = new Map([[1, { fenced: true, endpoints: new Map([[EPHEMERAL_MARKER, {}]]) }]]) as never;
   const cluster = { ...clusterOf({ 1: "off" }), image: () => ({ brokers, features: new Map() }) };
-  expect(await olderReleases(cluster, wanted("new.version", 1))).toBeUndefined();
+  expect(await unsupportedLevels(cluster, wanted("new.version", 1))).toBeUndefined();
 });
