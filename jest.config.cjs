@@ -5,13 +5,13 @@ module.exports = {
   testPathIgnorePatterns: ["/node_modules/", "/dist/"],
   modulePathIgnorePatterns: ["/dist/"],
   transform: {
-    "^.+\\.(ts|mjs)$|[\\\\/](fast-check|jose|hyparquet|hyparquet-writer)[\\\\/].+\\.js$": [
+    "^.+\\.(ts|mjs)$|[\\\\/](commander|fast-check|jose|hyparquet|hyparquet-writer)[\\\\/].+\\.js$": [
       "@swc/jest",
       { jsc: { parser: { syntax: "typescript" }, target: "esnext" }, module: { type: "commonjs" } },
     ],
   },
   // These packages have only ES modules.
-  transformIgnorePatterns: ["/node_modules/(?!(fast-check|jose|hyparquet|hyparquet-writer)/)"],
+  transformIgnorePatterns: ["/node_modules/(?!(commander|fast-check|jose|hyparquet|hyparquet-writer)/)"],
   // TypeScript requires the extension of the compiled file in `import()`.
   moduleNameMapper: { "^(\\.{1,2}/.*)\\.js$": ["$1.js", "$1"] },
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],

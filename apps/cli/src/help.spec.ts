@@ -25,7 +25,7 @@ it.each([
   ["server --config", "option '--config <value>' argument missing; see moldau server --help"],
   ["log --files", "log needs dump or export-metadata instead of '--files'; see moldau log --help"],
   ["cert node", "required option '--roles <list>' not specified; see moldau cert node --help"],
-  ["status x", "too many arguments. Expected 0 arguments but got 1; see moldau status --help"],
+  ["status x", "too many arguments. Expected 0 arguments but got 1: x; see moldau status --help"],
 ])("moldau %s names the mistake and the help that applies", (line, message) => {
   expect(moldau(line)).toEqual({ status: 2, stdout: "", stderr: `moldau: ${message}\n` });
 });

@@ -120,7 +120,7 @@ export const bundled: readonly Bundled[] = [
       "@opentelemetry/otlp-grpc-exporter-base",
       "@opentelemetry/otlp-transformer",
       "@opentelemetry/resources",
-      "@opentelemetry/sdk-trace-node",
+      "@opentelemetry/sdk-trace",
     ],
     external: ["@grpc/grpc-js"],
   },

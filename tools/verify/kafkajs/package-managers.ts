@@ -11,8 +11,10 @@ export const PACKAGE_MANAGERS = ["npm", "pnpm", "yarn"] as const;
 
 const TOOLS = [
   "@opentelemetry/api@1",
+  "@opentelemetry/context-async-hooks@3",
+  "@opentelemetry/core@3",
   "@opentelemetry/instrumentation-kafkajs@0",
-  "@opentelemetry/sdk-trace-node@2",
+  "@opentelemetry/sdk-trace@3",
   "dd-trace@5",
   "pnpm@10",
   "yarn@1",

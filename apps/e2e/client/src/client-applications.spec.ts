@@ -1,5 +1,6 @@
-import { type Span, trace } from "@opentelemetry/api";
-import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
+import { context, type Span, trace } from "@opentelemetry/api";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import {
   createAdmin,
   createConsumer,
@@ -75,7 +76,8 @@ it("inherited fields count in every argument", async () => {
 
 it("a trace continues through poll and transaction", async () => {
   const exporter = new InMemorySpanExporter();
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
   const { bootstrap } = cluster;
   await using producer = createProducer({ bootstrap });
   await producer.send({ topic: "orders", value: "tea" });
@@ -112,7 +114,8 @@ it("a trace continues through poll and transaction", async () => {
 
 it("a worker's handler runs in the producer's trace", async () => {
   const exporter = new InMemorySpanExporter();
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
   const { bootstrap } = cluster;
   await using producer = createProducer({ bootstrap });
   await producer.send({ topic: "jobs", value: "resize" });

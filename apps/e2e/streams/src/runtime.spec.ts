@@ -4,7 +4,9 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import * as client from "@moldau/client";
-import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
+import { context, trace } from "@opentelemetry/api";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { remedied, simulateDelay } from "@moldau/e2e-support";
 import { type KafkaStreams, StreamsBuilder, StreamsRuntime, TimeWindows, type Topology } from "@moldau/streams";
 import { eventually, Fixture, text, wordCount } from "./testing/fixture";
@@ -384,7 +386,8 @@ test("on a secured cluster the documented ACLs suffice, and a missing one stops 
 test("a record's trace continues through the repartition topic", async () => {
   await wordTopics("traced", 1);
   const exporter = new InMemorySpanExporter();
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
   await fixture.start("traced", wordCount("traced"));
   await fixture.send("traced.lines", "a");
   const records = await fixture.follow("traced.counts");

@@ -1,6 +1,6 @@
 import type * as Api from "@opentelemetry/api";
 import type * as Resources from "@opentelemetry/resources";
-import type * as Sdk from "@opentelemetry/sdk-trace-node";
+import type * as Sdk from "@opentelemetry/sdk-trace";
 import type { OtelVariables } from "./otel-variables";
 import type { FinishedSpan } from "./telemetry";
 import { parseTraceparent } from "./traceparent";

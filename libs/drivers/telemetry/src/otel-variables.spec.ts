@@ -1,4 +1,4 @@
-import { InMemorySpanExporter } from "@opentelemetry/sdk-trace-node";
+import { InMemorySpanExporter } from "@opentelemetry/sdk-trace";
 import { createTestTelemetry } from "./create-telemetry";
 import { OtelVariables } from "./otel-variables";
 import { startTracing } from "./tracing";

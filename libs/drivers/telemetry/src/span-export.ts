@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { within } from "@moldau/timers";
 import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type * as Resources from "@opentelemetry/resources";
-import type * as Sdk from "@opentelemetry/sdk-trace-node";
+import type * as Sdk from "@opentelemetry/sdk-trace";
 import type { Logger } from "pino";
 import { Delivery } from "./collector";
 import { ExportedSpan, spanLimitsOf } from "./exported-span";
@@ -44,9 +44,9 @@ const load = (name: string): unknown => createRequire(__filename)(name);
 /** Sends spans to an OTLP collector, with OpenTelemetry's SDK. Its packages are loaded only when this is called. */
 export function startSpanExport(options: SpanExportOptions): SpanExport {
   const variables = options.variables ?? new OtelVariables(process.env, (message) => options.log.warn(message));
-  const sdk = load("@opentelemetry/sdk-trace-node") as typeof Sdk;
+  const sdk = load("@opentelemetry/sdk-trace") as typeof Sdk;
   const processor: Batches = options.exporter
-    ? new sdk.SimpleSpanProcessor(options.exporter)
+    ? new sdk.SimpleSpanProcessor({ exporter: options.exporter })
     : batches(sdk, options, variables);
   const resources = new Map([[options.service, detectResource(options, variables)]]);
   const resourceOf = ({ service }: FinishedSpan): Resources.Resource => {
@@ -87,7 +87,7 @@ function detectResource(
   return resources.defaultResource().merge(resources.resourceFromAttributes(own)).merge(detected);
 }
 
-/** JSON, which earlier releases have sent by default, unless the variables ask for protobuf or gRPC, which cost less. */
+/** JSON, unless the variables ask for protobuf or gRPC, which cost less. */
 function openTransport(url: string, variables: OtelVariables): OtlpTransport<Sdk.ReadableSpan[]> {
   const { JsonTraceSerializer, ProtobufTraceSerializer } = load(
     "@opentelemetry/otlp-transformer",
@@ -104,7 +104,7 @@ function openTransport(url: string, variables: OtelVariables): OtlpTransport<Sdk
   });
 }
 
-/** The SDK reads these variables too, but accepts any number; with a batch size of 0 it never finishes a flush. */
+/** The SDK accepts any number; with a batch size of 0 it never finishes a flush. */
 function batchSettingsOf(variables: OtelVariables) {
   const maxQueueSize = variables.integer("OTEL_BSP_MAX_QUEUE_SIZE", 1) ?? 2_048;
   return {
@@ -149,7 +149,7 @@ function batches(sdk: typeof Sdk, { url, log, metrics }: SpanExportOptions, vari
     },
     shutdown: () => Promise.resolve(),
   };
-  const inner = new sdk.BatchSpanProcessor(exporter, settings);
+  const inner = new sdk.BatchSpanProcessor({ exporter, ...settings });
   return {
     onStart: (span, context) => inner.onStart(span, context),
     onEnd(span) {

@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { InMemorySpanExporter } from "@opentelemetry/sdk-trace-node";
+import { InMemorySpanExporter } from "@opentelemetry/sdk-trace";
 import { createMetrics, createTestTelemetry, formatTraceparent, parseTraceparent, startChildSpan } from "./index";
 import { noTracing, startTracing, type RunningTracing } from "./tracing";
 

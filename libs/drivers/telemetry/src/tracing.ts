@@ -3,7 +3,7 @@
 // it turns out slow or fails. The spans of services (HTTP services, queries and connectors) are kept and watched separately
 // from those of the Kafka roles.
 import type { Config } from "@moldau/config-keys";
-import type * as Sdk from "@opentelemetry/sdk-trace-node";
+import type * as Sdk from "@opentelemetry/sdk-trace";
 import type { Logger } from "pino";
 import type { OtelVariables } from "./otel-variables";
 import { ParentBudget } from "./parent-budget";

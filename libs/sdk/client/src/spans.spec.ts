@@ -1,6 +1,7 @@
 import { story } from "@moldau/e2e-support";
-import { SpanKind, trace } from "@opentelemetry/api";
-import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from "@opentelemetry/sdk-trace-node";
+import { context, SpanKind, trace } from "@opentelemetry/api";
+import { AsyncLocalStorageContextManager } from "@opentelemetry/context-async-hooks";
+import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import type { IncomingRecord } from "./api";
 import { inTraceOf, SendSpan, tracePoll, withTrace } from "./spans";
 
@@ -27,7 +28,8 @@ step("without an SDK no record is examined", () => {
 
 step("sending and handling a record are spans of one trace, with the conventions' names", async () => {
   const exporter = new InMemorySpanExporter();
-  new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
 
   const sending = SendSpan.open("orders")!;
   const headers = withTrace(undefined, sending.traceparent!).map(({ key, value }) => ({ name: key, value }));

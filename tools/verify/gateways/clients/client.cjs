@@ -5,10 +5,17 @@ const { createInterface } = require("node:readline");
 const { setTimeout: delay } = require("node:timers/promises");
 
 if (process.env.OTEL_EXPORTER_OTLP_ENDPOINT) {
+  const { context, propagation, trace } = require("@opentelemetry/api");
+  const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+  const { W3CTraceContextPropagator } = require("@opentelemetry/core");
   const { OTLPTraceExporter } = require("@opentelemetry/exporter-trace-otlp-proto");
   const { KafkaJsInstrumentation } = require("@opentelemetry/instrumentation-kafkajs");
-  const { BatchSpanProcessor, NodeTracerProvider } = require("@opentelemetry/sdk-trace-node");
-  new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())] }).register();
+  const { BatchSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+  propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+  trace.setGlobalTracerProvider(
+    new TracerProvider({ spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })] }),
+  );
   new KafkaJsInstrumentation().enable();
 }
 const { CompressionTypes, Kafka, logLevel } = require("kafkajs");

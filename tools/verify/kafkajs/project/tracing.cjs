@@ -1,6 +1,9 @@
 // OpenTelemetry's own instrumentation of kafkajs, with each span printed as a line.
+const { context, propagation, trace } = require("@opentelemetry/api");
+const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+const { W3CTraceContextPropagator } = require("@opentelemetry/core");
 const { KafkaJsInstrumentation } = require("@opentelemetry/instrumentation-kafkajs");
-const { NodeTracerProvider, SimpleSpanProcessor } = require("@opentelemetry/sdk-trace-node");
+const { SimpleSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
 
 const exporter = {
   export(spans, done) {
@@ -14,5 +17,7 @@ const exporter = {
   },
   shutdown: async () => {},
 };
-new NodeTracerProvider({ spanProcessors: [new SimpleSpanProcessor(exporter)] }).register();
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+trace.setGlobalTracerProvider(new TracerProvider({ spanProcessors: [new SimpleSpanProcessor({ exporter })] }));
 new KafkaJsInstrumentation().enable();

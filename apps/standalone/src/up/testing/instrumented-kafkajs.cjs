@@ -1,16 +1,21 @@
 // A program with kafkajs and OpenTelemetry's own instrumentation of it: writes a record, reads it, and exports its spans.
 // It is a process of its own, since the instrumentation hooks `require`, which Jest replaces.
 //   OTEL_EXPORTER_OTLP_ENDPOINT=URL node instrumented-kafkajs.cjs HOST:PORT
+const { context, propagation, trace } = require("@opentelemetry/api");
+const { AsyncLocalStorageContextManager } = require("@opentelemetry/context-async-hooks");
+const { W3CTraceContextPropagator } = require("@opentelemetry/core");
 const { OTLPTraceExporter } = require("@opentelemetry/exporter-trace-otlp-proto");
 const { KafkaJsInstrumentation } = require("@opentelemetry/instrumentation-kafkajs");
 const { resourceFromAttributes } = require("@opentelemetry/resources");
-const { BatchSpanProcessor, NodeTracerProvider } = require("@opentelemetry/sdk-trace-node");
+const { BatchSpanProcessor, TracerProvider } = require("@opentelemetry/sdk-trace");
 
-const provider = new NodeTracerProvider({
+const provider = new TracerProvider({
   resource: resourceFromAttributes({ "service.name": "shop" }),
-  spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter())],
+  spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter() })],
 });
-provider.register();
+context.setGlobalContextManager(new AsyncLocalStorageContextManager());
+propagation.setGlobalPropagator(new W3CTraceContextPropagator());
+trace.setGlobalTracerProvider(provider);
 new KafkaJsInstrumentation().enable();
 const { Kafka, logLevel } = require("kafkajs");
 
