@@ -16,8 +16,6 @@ export interface Kernel {
   lockHolder(descriptor: number): number | undefined;
   /** Works like `lockFile`, for a directory, which cannot be opened for writing. Source: flock(2). */
   lockFolder(descriptor: number): LockOutcome;
-  /** The unit in which a file system counts its blocks. Source: statvfs(3), f_frsize. */
-  blockBytes(path: string): Promise<number>;
   /** Writes all changes in the file system of this file, and reports no errors. Source: syncfs(2). */
   writeBack(descriptor: number): Promise<void>;
 }
@@ -60,7 +58,6 @@ function load(): Kernel | undefined {
     const libc = koffi.load(null);
     const fcntl = libc.func("int fcntl(int file, int command, ...)");
     const flock = libc.func("int flock(int file, int operation)");
-    const statvfs = libc.func("int statvfs(const char *path, void *out)");
     const syncfs = libc.func("int syncfs(int file)");
     const { EACCES, EAGAIN, EINTR } = koffi.os.errno;
     const outcomeOf = (attempt: () => number): LockOutcome => {
@@ -80,16 +77,6 @@ function load(): Kernel | undefined {
         return Math.max(0, lock.readInt32LE(FLOCK_PID));
       },
       writeBack: (file) => new Promise((resolve) => syncfs.async(file, () => resolve())),
-      blockBytes(path) {
-        // f_bsize, f_frsize, and more room than the rest needs.
-        const out = new BigUint64Array(32);
-        return new Promise((resolve, reject) => {
-          statvfs.async(path, out, (error: Error | null, result: number) => {
-            if (error || result !== 0) reject(error ?? new Error(`${path}: statvfs failed`));
-            else resolve(Number(out[1]));
-          });
-        });
-      },
     };
   } catch {
     // There is no prebuilt binary for this system.

@@ -1,7 +1,6 @@
 // Node allocates each byte of a response twice: when it reads the socket, and in the HTTP parser. V8 counts those
 // buffers as growth of the heap, and their garbage collection and page faults double the cost of a download.
 import type { OnReadOpts, Socket } from "node:net";
-import { MessageChannel, type MessagePort } from "node:worker_threads";
 
 const READ_BYTES = 512 * 1024;
 
@@ -43,11 +42,7 @@ export class ResponseBody {
   }
 }
 
-let closedPort: MessagePort | undefined;
-
-/** Frees a chunk at once, by transferring its memory to a closed port. Node 20 has no `ArrayBuffer.transfer`. */
+/** Frees a chunk at once, unless it shares its memory with others. */
 export function free(chunk: Buffer): void {
-  if (chunk.length !== chunk.buffer.byteLength) return;
-  if (!closedPort) (closedPort = new MessageChannel().port1).close();
-  closedPort.postMessage(undefined, [chunk.buffer as ArrayBuffer]);
+  if (chunk.length === chunk.buffer.byteLength) (chunk.buffer as ArrayBuffer).transfer(0);
 }

@@ -104,7 +104,7 @@ export async function compare(source: Connector, options: CompareOptions): Promi
   const disk = options.sparesDisk && (await statfs(options.directory));
   const add = async (entries: readonly Entry[]): Promise<void> => {
     await files.add(entries);
-    if (disk && files.length > (disk.bavail * disk.bsize) / 2)
+    if (disk && files.length > (disk.bavail * disk.frsize) / 2)
       throw new Error("The rows need more than half of the free space in the worker's temporary directory.");
   };
   let count = counter(`Reading ${name}`);

@@ -1,5 +1,6 @@
-// The limits of the control group (container, systemd unit) that this process runs in. Node 20 ignores a CPU quota, and no version of
-// Node knows that several processes share the memory limit. Source: cgroups(7), the kernel's cgroup-v2.rst.
+// The limits of the control group (container, systemd unit) that this process runs in. `availableParallelism` misses the CPU quota in
+// version 1 of the hierarchy, and `process.constrainedMemory` the limits of the groups above. Node also does not know that several
+// processes share the memory limit. Source: cgroups(7), the kernel's cgroup-v2.rst.
 import { readFileSync } from "node:fs";
 import { availableParallelism, totalmem } from "node:os";
 import { posix } from "node:path";
