@@ -19,7 +19,6 @@ const { outputFiles } = buildSync({
   // Comments and names may change without the module having to.
   minify: true,
   packages: "external",
-  external: ["*/zstd-binary.mjs"],
   alias: { "@moldau/base": "../../base/src/index.ts", "@moldau/record-batch": "../../wire/record-batch/src/index.ts" },
   // Packages are found from where the program that started the thread lies.
   banner: { js: "((require, __filename) => {" },

@@ -29,7 +29,7 @@ if (!isCurrent()) {
     platform: "node",
     target: "node26",
     conditions: ["@moldau/source"],
-    external: [...Object.keys({ ...dependencies, ...devDependencies }), "*/zstd-binary.mjs"],
+    external: Object.keys({ ...dependencies, ...devDependencies }),
   });
   // Other threads may be loading the bundle, so it is replaced in one step.
   const draft = `${bundle}.${process.pid}.${threadId}`;

@@ -115,7 +115,6 @@ async function bundleTogether(
     footer: { js: footer },
     plugins: [
       keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
-      keptApart(/^\.\/zstd-binary\.mjs$/, "./zstd-binary.cjs"),
       keptApart(/^\.\/run-server-process$/, "./sql-server.cjs"),
       lateSql,
       sharedClient,
@@ -134,7 +133,7 @@ async function bundleForBrowsers(): Promise<Metafile> {
 }
 
 /** Bundles third-party modules into one file, and puts a module at the place of each that refers to it. */
-async function bundleModules({ modules, files = [], external = [] }: Bundled): Promise<Metafile> {
+async function bundleModules({ modules, external = [] }: Bundled): Promise<Metafile> {
   const file = join(vendor, modules[0]!, "bundle.js");
   const { metafile } = await build({
     ...common,
@@ -157,7 +156,6 @@ async function bundleModules({ modules, files = [], external = [] }: Bundled): P
       `module.exports = require("${path.startsWith(".") ? path : `./${path}`}")["${name}"]();\n`,
     );
   }
-  for (const path of files) copyFileSync(join(installed, path), join(vendor, packageOf(path), basename(path)));
   return metafile;
 }
 
@@ -204,13 +202,7 @@ async function main(): Promise<void> {
   const folders = workspaceFolders();
   refuseUnknown(folders.values());
   const metafiles = await Promise.all([
-    ...bundleSources(
-      {
-        ...Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])),
-        "zstd-binary": "libs/drivers/compression/src/zstd-binary.mjs",
-      },
-      ".cjs",
-    ),
+    ...bundleSources(Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])), ".cjs"),
     ...bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs"),
     bundleTogether({ operator: "apps/operator/src/main.ts" }, ".cjs", {}),
     ...bundleSources(libraries, ".js", embedded),

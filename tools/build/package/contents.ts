@@ -84,8 +84,6 @@ export const peerLoader = "libs/sdk/client/opentelemetry-peer.cjs";
 /** Third-party modules that become one file. */
 export interface Bundled {
   readonly modules: readonly string[];
-  /** Files that a package reads beside its main file, by their path in node_modules. */
-  readonly files?: readonly string[];
   readonly external?: readonly string[];
 }
 
@@ -95,10 +93,6 @@ export interface Bundled {
  * binary.
  */
 export const bundled: readonly Bundled[] = [
-  {
-    modules: ["@bokuweb/zstd-wasm"],
-    files: ["@bokuweb/zstd-wasm/dist/common/zstd.wasm"],
-  },
   // Every program loads the first; the rest of the package is for schemas.
   { modules: ["@bufbuild/protobuf/wire"] },
   {
@@ -149,7 +143,6 @@ export const bundled: readonly Bundled[] = [
   { modules: ["pino-pretty"] },
   { modules: ["prom-client"], external: ["@opentelemetry/api"] },
   { modules: ["re2js"] },
-  { modules: ["snappyjs"] },
   { modules: ["sucrase"] },
   { modules: ["yaml"] },
 ];

@@ -100,7 +100,7 @@ function ensureBuilt({ sourceMaps = false } = {}) {
       conditions: ["@moldau/source"],
       alias,
       supported,
-      external: [...external, "*/zstd-binary.mjs", "*/testkit.cjs", ...late.map((name) => `*/${name}.cjs`)],
+      external: [...external, "*/testkit.cjs", ...late.map((name) => `*/${name}.cjs`)],
       sourcemap: sourceMaps,
       logLevel: "warning",
     });

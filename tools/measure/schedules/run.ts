@@ -35,7 +35,7 @@ if (values.help || ![schedules, brokers, instances].every((each) => /^[1-9]\d*$/
 async function bundleApplication(directory: string): Promise<string> {
   symlinkSync(join(__dirname, "../../../node_modules"), join(directory, "node_modules"), "junction");
   const outfile = join(directory, "application.cjs");
-  const external = ["croner", "@opentelemetry/api", "@bokuweb/*", "*.node"];
+  const external = ["croner", "@opentelemetry/api", "*.node"];
   const entryPoints = [join(__dirname, "application.ts")];
   await build({ entryPoints, outfile, bundle: true, platform: "node", conditions: ["@moldau/source"], external });
   return outfile;

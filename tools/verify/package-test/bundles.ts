@@ -35,7 +35,8 @@ export const bundledClient: Check = {
           await expectOutput(place, [file, bootstrap], "true,true,true,true");
           const alone = join(empty, `app${file.slice(-4)}`);
           cpSync(file, alone);
-          await expectOutput({ ...place, folder: empty }, [alone, bootstrap], "true,true,true,true");
+          const remedies = "true,true,npm install snappy,npm install lz4-napi";
+          await expectOutput({ ...place, folder: empty }, [alone, bootstrap], remedies);
         }
       } finally {
         rmSync(empty, { recursive: true, force: true });

@@ -15,12 +15,9 @@ const COPIED = [
   "libs/sdk/client/opentelemetry-peer.cjs",
   "dist/kafkajs.js",
   "dist/client.js",
-  "dist/zstd-binary.cjs",
   "dist/third-party-licenses.txt",
   // The client refers to these, so an application's bundler must find them.
-  ...["@bokuweb", "croner", "https-proxy-agent", "jose", "node-forge", "snappyjs"].map(
-    (name) => `dist/node_modules/${name}`,
-  ),
+  ...["croner", "https-proxy-agent", "jose", "node-forge"].map((name) => `dist/node_modules/${name}`),
 ];
 /** A fixed time gives equal contents an equal file. It is the one that `npm pack` uses. */
 const MODIFIED_MS = Date.UTC(1985, 9, 26, 8, 15);

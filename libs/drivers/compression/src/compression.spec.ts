@@ -1,8 +1,6 @@
 import * as fc from "fast-check";
 import { KafkaError } from "@moldau/base";
 import { compress, CompressionError, compressionId, compressionNames, decompress } from "./index";
-import { zstdFraming } from "./zstd-frame";
-import { wasmZstd } from "./zstd-wasm";
 
 const MB = 1024 * 1024;
 const codecs = [0, 1, 2, 3, 4];
@@ -139,24 +137,32 @@ describe("lz4", () => {
 });
 
 describe("zstd", () => {
-  it("uses WebAssembly if Node has no zstd of its own", () => {
-    const zstd = wasmZstd();
-    const data = wordy(300_000);
-    const small = zstd.compress(data, 3);
-    expect(Buffer.compare(zstd.decompress(small, 300_000, 300_000), data)).toBe(0);
+  const one = compress(4, wordy(5000));
+  const skippable = Uint8Array.of(0x50, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 9, 9);
+
+  it("reads several frames and skippable ones, within one limit", () => {
+    const frames = Buffer.concat([skippable, one, skippable, one, skippable]);
+    expect(Buffer.compare(decompress(4, frames, 10_000), Buffer.concat([wordy(5000), wordy(5000)]))).toBe(0);
+    expect(thrown(() => decompress(4, frames, 9_999)).code).toBe(KafkaError.MESSAGE_TOO_LARGE);
   });
 
-  it("computes the output's limit from the framing, also without a content size and for several frames", () => {
-    const one = wasmZstd().compress(wordy(5000), 3);
-    expect(zstdFraming(one)).toEqual({ bytesMax: 5000, single: true });
-    expect(zstdFraming(Buffer.concat([one, one]))).toEqual({ bytesMax: 10_000, single: false });
-    expect(decompress(4, Buffer.concat([one, one]), 10_000)).toHaveLength(10_000);
-    const skippable = Uint8Array.of(0x50, 0x2a, 0x4d, 0x18, 2, 0, 0, 0, 9, 9);
-    expect(decompress(4, Buffer.concat([skippable, one]), 10_000)).toHaveLength(5000);
-    // A frame without a content size: window descriptor, one RLE block of 100,000 bytes.
-    const rle = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x58, ...[(100_000 << 3) | 3].flatMap(le24), 0x61);
-    expect(zstdFraming(rle).bytesMax).toBe(100_000);
+  it("limits a frame without a content size", () => {
+    // The frame has a window descriptor, and one RLE block of 100,000 bytes.
+    const rle = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 0x58, ...le24((100_000 << 3) | 3), 0x61);
     expect(decompress(4, rle, 100_000)).toHaveLength(100_000);
+    expect(thrown(() => decompress(4, rle, 99_999)).code).toBe(KafkaError.MESSAGE_TOO_LARGE);
+  });
+
+  it.each([
+    ["no frame", []],
+    ["garbage after a frame", [one, Buffer.from("garbage")]],
+    ["a zero after a frame", [one, Buffer.alloc(1)]],
+    ["a second frame that lacks a byte", [one, one.subarray(0, -1)]],
+    ["a second frame that ends in its magic", [one, one.subarray(0, 2)]],
+    ["a skippable frame that lacks a byte", [one, skippable.subarray(0, -1)]],
+    ["a window of 2 GiB", [Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0x00, 21 << 3, ...le24((10 << 3) | 3), 0x61)]],
+  ])("rejects %s", (_, parts) => {
+    expect(thrown(() => decompress(4, Buffer.concat(parts), MB)).code).toBe(KafkaError.CORRUPT_MESSAGE);
   });
 });
 

@@ -11,10 +11,7 @@ type Lz4 = Record<"compressFrameSync" | "decompressFrameSync", (bytes: Buffer) =
 
 let loaded: Lz4 | undefined;
 function lz4(): Lz4 {
-  return (loaded ??= loadNativeCodec<Lz4>("lz4-napi", () => ({
-    compressFrameSync: (bytes) => lz4CompressHigh(bytes, 1),
-    decompressFrameSync: decompressInJavaScript,
-  })));
+  return (loaded ??= loadNativeCodec<Lz4>("lz4-napi"));
 }
 
 const FRAME_MAGIC = 0x184d2204;
@@ -46,10 +43,8 @@ export function lz4Decompress(bytes: Uint8Array, maxBytes: number): Uint8Array {
 
 type BlockSize = (input: Buffer, start: number, end: number, blockMax: number) => number;
 
-const sizeOfStored: BlockSize = (_input, start, end) => end - start;
-
-/** Adds up the sizes that `blockSize` returns for the compressed blocks of a frame, and `storedSize` for the others. */
-function outputSize(input: Buffer, blockSize: BlockSize, storedSize = sizeOfStored): number {
+/** Adds up the sizes of a frame's blocks. `blockSize` returns that of a compressed one. */
+function outputSize(input: Buffer, blockSize: BlockSize): number {
   if (input.length < 7 || input.readUInt32LE(0) !== FRAME_MAGIC) throw new CompressionError("lz4: no frame");
   const flags = input[4]!;
   if (flags >> 6 !== 1) throw new CompressionError(`lz4: frame version ${flags >> 6}`);
@@ -74,7 +69,7 @@ function outputSize(input: Buffer, blockSize: BlockSize, storedSize = sizeOfStor
       );
     }
     const isUncompressed = word >>> 31 === 1;
-    total += (isUncompressed ? storedSize : blockSize)(input, at, at + size, blockMax);
+    total += isUncompressed ? size : blockSize(input, at, at + size, blockMax);
     at += size + blockChecksumBytes;
   }
 }
@@ -108,35 +103,4 @@ function sizeOfBlock(input: Buffer, start: number, end: number): number {
     size += match + 4;
   }
   return size;
-}
-
-/** Decompresses a frame without the native module. It ignores the frame's optional checksums, because the batch has one. */
-function decompressInJavaScript(input: Buffer): Uint8Array {
-  const output = Buffer.allocUnsafe(outputSize(input, sizeOfBlock));
-  let to = 0;
-  const copy = (start: number, end: number): number => (to += input.copy(output, to, start, end));
-  const expand: BlockSize = (_input, start, end) => {
-    let at = start;
-    const lengthOf = (length: number): number => {
-      if (length === 15) for (let byte = 255; byte === 255 && at < end; length += byte) byte = input[at++]!;
-      return length;
-    };
-    while (at < end) {
-      const token = input[at++]!;
-      const literals = lengthOf(token >> 4);
-      if (at + literals > end) throw new Error("literals exceed their block");
-      copy(at, at + literals);
-      at += literals;
-      if (at === end) break;
-      const distance = at + 2 <= end ? input.readUInt16LE(at) : 0;
-      if (distance === 0 || distance > to) throw new Error("a match lies outside the output");
-      at += 2;
-      // A match may overlap its own output.
-      for (let left = lengthOf(token & 15) + 4; left > 0; left--, to++) output[to] = output[to - distance]!;
-    }
-    return 0;
-  };
-  // This call only walks through the blocks. Its callbacks write the output, and the sum is not used.
-  outputSize(input, expand, (_input, start, end) => copy(start, end));
-  return output;
 }

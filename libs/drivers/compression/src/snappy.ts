@@ -14,13 +14,7 @@ interface Snappy {
 
 let loaded: Snappy | undefined;
 function snappy(): Snappy {
-  return (loaded ??= loadNativeCodec("snappy", snappyInJavaScript));
-}
-
-function snappyInJavaScript(): Snappy {
-  // eslint-disable-next-line @typescript-eslint/no-require-imports -- synchronous, late, and visible to bundlers
-  const { compress, uncompress } = require("snappyjs") as Record<"compress" | "uncompress", (bytes: Buffer) => Buffer>;
-  return { compressSync: (bytes) => compress(asBuffer(bytes)), uncompressSync: (bytes) => uncompress(bytes) };
+  return (loaded ??= loadNativeCodec<Snappy>("snappy"));
 }
 
 const MAGIC = Uint8Array.of(0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00);

@@ -10,8 +10,6 @@ import {
   checkCrc,
   CorruptBatchError,
   crc32c,
-  crc32cIsNative,
-  crc32cPortable,
   isLogAppendTime,
   patchBatch,
   readBatchHeader,
@@ -61,19 +59,15 @@ describe("batches of other clients", () => {
 });
 
 describe("CRC-32C", () => {
-  it("returns the published check value, also in hardware", () => {
-    expect(crc32cIsNative()).toBe(true);
-    expect(crc32cPortable(bytes("123456789"), 0, 9)).toBe(0xe3069283);
-    expect(crc32c(new Uint8Array(1024))).toBe(crc32cPortable(new Uint8Array(1024), 0, 1024));
+  it("returns the published check value", () => {
+    expect(crc32c(bytes("123456789"))).toBe(0xe3069283);
   });
 
-  it("is the same in both implementations, whole and in pieces", async () => {
+  it("is the same whole and in pieces", async () => {
     await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), fc.nat(), (data, cut) => {
         const at = data.length === 0 ? 0 : cut % data.length;
-        const whole = crc32cPortable(data, 0, data.length);
-        expect(crc32c(data)).toBe(whole);
-        expect(crc32c(data, at, data.length, crc32c(data, 0, at))).toBe(whole);
+        expect(crc32c(data, at, data.length, crc32c(data, 0, at))).toBe(crc32c(data));
       }),
     );
   });

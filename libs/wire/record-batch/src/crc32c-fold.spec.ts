@@ -1,8 +1,10 @@
 import { createCipheriv } from "node:crypto";
+import zlib from "node:zlib";
 import * as fc from "fast-check";
-import { crc32c, crc32cPortable } from "./crc32c";
+import { crc32c } from "./crc32c";
 import { createFold } from "./crc32c-fold";
 
+const { crc32c: unfolded } = zlib as unknown as { crc32c: (input: Uint8Array, previous?: number) => number };
 const noise = createCipheriv("aes-128-ctr", Buffer.alloc(16), Buffer.alloc(16)).update(Buffer.alloc(300_000));
 const restBytes = 5_275;
 /** Around the ends of the first chunks too, where the last one is shorter than a step or than what it receives. */
@@ -17,9 +19,9 @@ it("keeps the CRC for any length, position and CRC before, whatever it has folde
   const fold = createFold()!;
   await fc.assert(
     fc.property(anyLength, fc.nat(9_999), fc.integer({ min: 0, max: 0xffffffff }), (length, start, previous) => {
-      const wanted = crc32cPortable(noise, start, start + length, previous);
+      const wanted = unfolded(noise.subarray(start, start + length), previous);
       const rest = fold(noise.subarray(start, start + length), previous);
-      expect(crc32cPortable(rest, 0, restBytes, 0xffffffff)).toBe(wanted);
+      expect(unfolded(rest, 0xffffffff)).toBe(wanted);
       expect(crc32c(noise, start, start + length, previous)).toBe(wanted);
     }),
     { numRuns: 400 },
@@ -34,7 +36,7 @@ it("is left out where WebAssembly refuses it", () => {
   try {
     jest.isolateModules(() => {
       const fresh = jest.requireActual<{ crc32c: typeof crc32c }>("./crc32c");
-      expect(fresh.crc32c(noise)).toBe(crc32cPortable(noise, 0, noise.length));
+      expect(fresh.crc32c(noise)).toBe(unfolded(noise));
     });
     expect(refusal).toHaveBeenCalledTimes(1);
   } finally {

@@ -88,7 +88,7 @@ async function bundleProcess(): Promise<string> {
     platform: "node",
     target: "node26",
     conditions: ["@moldau/source"],
-    external: ["koffi", "snappy", "lz4-napi", "@node-rs/crc32", "@opentelemetry/api"],
+    external: ["koffi", "snappy", "lz4-napi", "@opentelemetry/api"],
     logLevel: "error",
   });
   return outfile;

@@ -21,7 +21,7 @@ const profile: CpuProfile = {
     { id: 5, callFrame: called("onRead", "node:net", 20), children: [6] },
     { id: 6, callFrame: called("append", "libs/roles/broker/src/requests/append.ts", 7), children: [7, 8] },
     { id: 7, callFrame: called("append", "libs/roles/broker/src/requests/append.ts", 7) },
-    { id: 8, callFrame: called("<anonymous> & co", "file:///x/node_modules/@node-rs/crc32/index.js", 3) },
+    { id: 8, callFrame: called("<anonymous> & co", "file:///x/node_modules/@grpc/grpc-js/index.js", 3) },
   ],
   samples: [3, 2, 5, 6, 7, 7, 8, 4, 2],
   timeDeltas: [500, 1_500, 1_000, 3_000, 1_000, 1_000, 3_000, 500, 500],
@@ -67,7 +67,7 @@ test("frames are as wide as their share of the busy time, below their caller, lo
       354,
       "s3",
       "&lt;anonymous&gt; &amp; co",
-      "&lt;anonymous&gt; &amp; co @node-rs/crc32/index.js:3 | 30 %, 3 ms",
+      "&lt;anonymous&gt; &amp; co @grpc/grpc-js/index.js:3 | 30 %, 3 ms",
     ],
     [3, 364, 236, "s0", "append", "append libs/roles/broker/src/requests/append.ts:7 | 20 %, 2 ms"],
   ]);

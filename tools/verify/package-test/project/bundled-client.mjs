@@ -1,4 +1,4 @@
-// Bundled, and run with and without installed packages. Writes and reads a record with each codec.
+// Bundled, and run with and without installed packages. Writes and reads a record with each codec, or prints the remedy.
 import { createConsumer, createProducer } from "moldau/client";
 
 const bootstrap = [process.argv[2]];
@@ -11,6 +11,8 @@ async function roundTrip(compression) {
     await consumer.assign([{ topic, ...(await producer.send({ topic, value })) }]);
     const [record] = await consumer.poll(30_000);
     return String(record.value) === value;
+  } catch (error) {
+    return /npm install [\w-]+/.exec(error.message)?.[0] ?? error.message;
   } finally {
     await Promise.all([producer.close(), consumer.close()]);
   }

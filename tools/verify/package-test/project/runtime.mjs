@@ -1,26 +1,33 @@
-// Uses the testkit and the client under any runtime. The argument is the cluster's options, as JSON.
-import { createConsumer, createProducer } from "moldau/client";
+// Uses the parts that work under other runtimes, and prints why the others do not. runtime-cluster.mjs starts it.
+import { createAdmin, createProducer } from "moldau/client";
+import { createRegistryClient, schemaSerde } from "moldau/serdes";
 import { startCluster } from "moldau/testkit";
 
-const cluster = await startCluster({ readyMs: 120_000, ...JSON.parse(process.argv[2]) });
-try {
-  await cluster.createTopics({ orders: {} });
-  const fault = await cluster.failRequests({ api: "Produce", error: "NOT_ENOUGH_REPLICAS" });
-  const producer = createProducer(cluster.client);
-  await producer.send({ topic: "orders", value: "x".repeat(900_000) });
-  await producer.close();
+const { client, registryUrl } = JSON.parse(process.argv[2]);
 
-  const consumer = createConsumer({ ...cluster.client, groupId: "shipping", offsetReset: "earliest" });
-  await consumer.subscribe(["orders"]);
-  const lengths = [];
-  const loop = consumer.each(({ value }) => void lengths.push(value.length));
-  await cluster.waitForGroup("shipping", { timeoutMs: 120_000 });
-  await consumer.close();
-  await loop;
-  // A reset calls the registry, the SQL server and the Connect worker.
-  await cluster.reset();
-  if (cluster.restUrl) lengths.push((await fetch(`${cluster.restUrl}/topics`)).status);
-  console.log(`${fault.hits()} ${lengths.join(" ")}`);
-} finally {
-  await cluster.stop();
+const admin = createAdmin(client);
+await admin.createTopic({ name: "orders", partitions: 3 });
+console.log(JSON.stringify(await admin.listTopics()).includes("orders"));
+await admin.close();
+
+const schemas = {
+  AVRO: '{"type":"record","name":"Order","fields":[{"name":"item","type":"string"}]}',
+  JSON: '{"properties":{"item":{"pattern":"^t"}}}',
+  PROTOBUF: 'syntax = "proto3"; message Order { string item = 1; }',
+};
+const registry = createRegistryClient({ url: registryUrl });
+for (const [topic, schema] of Object.entries(schemas)) {
+  const serde = schemaSerde(registry, { schema: { schemaType: topic, schema } });
+  const context = { topic, isKey: false };
+  console.log((await serde.deserialize(await serde.serialize({ item: "tea" }, context), context)).item);
 }
+
+const producer = createProducer(client);
+console.log(await producer.send({ topic: "orders", value: "tea" }).catch((error) => error.message));
+await producer.close();
+console.log(
+  await startCluster().then(
+    (cluster) => cluster.stop(),
+    (error) => error.message,
+  ),
+);

@@ -1,7 +1,7 @@
 // Writes the workload as other clients would. The Avro bytes come from avsc.
+import { crc32 } from "node:zlib";
 import { partitionOfKey } from "@moldau/base";
 import type { Admin, Producer, TransactionalProducer } from "@moldau/client";
-import { crc32 } from "@node-rs/crc32";
 import { type Schema, Type, types } from "avsc";
 import { NOTE_DEFAULT, type Row, type Source, type Values } from "./workload";
 

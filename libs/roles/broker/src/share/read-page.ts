@@ -1,7 +1,7 @@
 // Reads the log for share groups. A page is the batches of one read, with the details that delivery needs: hashes of the keys
 // for ordering by key, the delays from the records' headers, and hashes of their job ids. A job is a record of a queue.
 import { CompressionError, unpack } from "@moldau/compression";
-import { murmur2 } from "@moldau/base";
+import { KafkaError, murmur2 } from "@moldau/base";
 import { JOB_DELAY_HEADER, JOB_ID_HEADER, readJobDelayMs } from "@moldau/extensions";
 import {
   type BatchHeader,
@@ -205,6 +205,8 @@ export async function visitRecords(
     const cursor = new RecordCursor(header, records, 0, records.length);
     while (cursor.next()) visit(cursor);
   } catch (error) {
-    if (!(error instanceof CorruptBatchError || error instanceof CompressionError)) throw error;
+    // A codec that cannot be loaded says nothing about the batch.
+    const isUndecodable = error instanceof CompressionError && error.code !== KafkaError.UNSUPPORTED_COMPRESSION_TYPE;
+    if (!(error instanceof CorruptBatchError || isUndecodable)) throw error;
   }
 }
