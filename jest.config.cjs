@@ -1,3 +1,6 @@
+/** These packages have only ES modules, or call `import()`, which Jest's sandbox lacks. */
+const transformed = "(commander|fast-check|jose|hyparquet|hyparquet-writer|otlp-(grpc-)?exporter-base)";
+
 /** @type {import("jest").Config} */
 module.exports = {
   roots: ["<rootDir>/libs", "<rootDir>/apps", "<rootDir>/tools"],
@@ -5,13 +8,12 @@ module.exports = {
   testPathIgnorePatterns: ["/node_modules/", "/dist/"],
   modulePathIgnorePatterns: ["/dist/"],
   transform: {
-    "^.+\\.(ts|mjs)$|[\\\\/](commander|fast-check|jose|hyparquet|hyparquet-writer)[\\\\/].+\\.js$": [
+    [`^.+\\.(ts|mjs)$|[\\\\/]${transformed}[\\\\/].+\\.c?js$`]: [
       "@swc/jest",
       { jsc: { parser: { syntax: "typescript" }, target: "esnext" }, module: { type: "commonjs" } },
     ],
   },
-  // These packages have only ES modules.
-  transformIgnorePatterns: ["/node_modules/(?!(commander|fast-check|jose|hyparquet|hyparquet-writer)/)"],
+  transformIgnorePatterns: [`/node_modules/(?!(@[^/]+/)?${transformed}/)`],
   // TypeScript requires the extension of the compiled file in `import()`.
   moduleNameMapper: { "^(\\.{1,2}/.*)\\.js$": ["$1.js", "$1"] },
   moduleFileExtensions: ["ts", "js", "mjs", "json", "node"],
