@@ -26,11 +26,8 @@ export interface Contest {
   readonly lastSignMs: number;
 }
 
-/**
- * Whose declaration is stored: this instance's ("own") or a different one ("other"). "attended" is a different one from a
- * client of release 0.6, which publishes no claims but appears to be running.
- */
-export type Standing = "own" | "other" | "attended";
+/** Whose declaration is stored: this instance's, or a different one. */
+type Standing = "own" | "other";
 
 const NEW_CONTEST: Contest = { replyRounds: 0, silentRounds: 0, lastSignMs: -Infinity };
 

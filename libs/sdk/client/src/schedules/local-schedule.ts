@@ -8,7 +8,7 @@
 import { isClientError } from "../client-error";
 import type { ProducerOptions, ScheduleName } from "../api";
 import { type ClockRole, movedBack, roleOf, timeOf, withClock } from "./clock-roles";
-import { afterClaim, afterInterruption, afterRound, type Claim, type Contest, isWon, type Standing } from "./contest";
+import { afterClaim, afterInterruption, afterRound, type Claim, type Contest, isWon } from "./contest";
 import type { Reading, ScheduleClock } from "./schedule-clock";
 import type { ScheduleLog } from "./schedule-log";
 import { type Declaration, digestOf, nextRunMs, type StoredSchedule } from "./stored-schedule";
@@ -26,12 +26,6 @@ import {
 
 /** A position that is further in the future was not written by a correct clock. */
 const AHEAD_MS_MAX = 60_000;
-
-/**
- * How long an occurrence must stay unsent before the client of release 0.6 that declared it counts as stopped. Such a client
- * notices a change within 30 s, and this time and the rounds of a contest together exceed that.
- */
-const UNSENT_MS = 25_000;
 
 /** An outvoted process leaves an occurrence to the others for this much longer. If it is still unsent then, the witness has stopped. */
 const WITNESS_WAIT_MS = 3_000;
@@ -114,7 +108,7 @@ export class LocalSchedule {
       const attempt = () => this.transact(instance, (stored, moment) => declare(stored, declaration, moment));
       committed = (await untilNotOvertaken(attempt))!;
     } while (committed.hasMore);
-    const declaredMs = committed.stored!.declaredMs!;
+    const declaredMs = committed.stored!.declaredMs;
     // Unlike `push`, `concat` reserves no space for further elements.
     this.running = this.running.concat({
       instance,
@@ -167,9 +161,8 @@ export class LocalSchedule {
     if (this.own === undefined || view.kind !== "stored") return undefined;
     this.generation = this.surroundings.log.generation;
     const nowMs = timeOf(roleOf(view.stored, reading, this.surroundings.processId), reading);
-    const standing = standingOf(view, this.own.digest, nowMs);
-    this.report(view.stored, standing, nowMs);
-    this.contest = afterRound(this.contest, standing);
+    this.report(view.stored, nowMs);
+    this.contest = afterRound(this.contest, view.digest === this.own.digest ? "own" : "other");
     return this.contest && this.claim;
   }
 
@@ -246,8 +239,7 @@ export class LocalSchedule {
         return sendDue(hasWitnessStopped ? { ...stored, witness: undefined } : stored, { queuedMs, ...moment });
       }
       const isUnchanged = contested.kind === "stored" && contested.stored.declaredMs === stored.declaredMs;
-      const view = viewOf(stored);
-      if (isUnchanged && isWon(this.contest) && standingOf(view, own.digest, moment.nowMs) === "other") {
+      if (isUnchanged && isWon(this.contest)) {
         outcome = "reclaimed";
         const silenceMs = Math.ceil(performance.now() - this.contest!.lastSignMs);
         return reclaim(stored, { ...own, fromMs: moment.nowMs - silenceMs }, moment);
@@ -297,13 +289,11 @@ export class LocalSchedule {
     return committed;
   }
 
-  /** Warns once of each state in which the schedule stays silent because of a fast clock or a client of 0.6. */
-  private report(stored: StoredView["stored"], standing: Standing, nowMs: number): void {
+  /** Warns once of each state in which the schedule stays silent because of a fast clock. */
+  private report(stored: StoredView["stored"], nowMs: number): void {
     const isAhead = stored.untilMs > nowMs + AHEAD_MS_MAX && stored.writer !== "" && !this.surroundings.clock.isBehind;
     let problem: string | undefined;
-    if (standing === "attended" && !stored.isPaused) {
-      problem = `an instance of an earlier release has declared other options; they apply until one of their occurrences is not sent, or another instance starts`;
-    } else if (stored.returnToMs === undefined && stored.sentEarly !== undefined) {
+    if (stored.returnToMs === undefined && stored.sentEarly !== undefined) {
       problem = `an instance with a fast clock has sent jobs early, up to that of ${isoOf(stored.sentEarly.at(-1)!.untilMs)}; they are not repeated`;
     } else if (isAhead && stored.returnToMs === undefined && stored.writer !== this.surroundings.writer) {
       problem = `an instance with a fast clock has already sent or omitted future occurrences; to repeat them, remove the schedule and start it again`;
@@ -329,16 +319,6 @@ function viewOf(stored: StoredSchedule | undefined): View {
   const { declaration, declaredMs, untilMs, isPaused, lastRunMs, writer, witness, returnToMs, sentEarly } = stored;
   const kept = { declaredMs, untilMs, isPaused, lastRunMs, writer, witness, returnToMs, sentEarly };
   return { kind: "stored", stored: kept, digest: digestOf(declaration), nextMs: nextRunMs(stored) };
-}
-
-/**
- * Classifies the stored declaration for the contest. A client of release 0.6 stores no `declaredMs` and publishes no claims,
- * so only an occurrence that stays unsent shows that it has stopped.
- */
-function standingOf({ stored, digest, nextMs }: StoredView, ownDigest: string, nowMs: number): Standing {
-  if (digest === ownDigest) return "own";
-  if (stored.declaredMs !== undefined) return "other";
-  return stored.isPaused || (nextMs > nowMs - UNSENT_MS && nextMs < Infinity) ? "attended" : "other";
 }
 
 function isoOf(timeMs: number): string {

@@ -108,8 +108,7 @@ export class ScheduleLog {
   }
 
   /**
-   * Returns the records that publish these claims. Claims are headers of tombstones, so compaction deletes them, and clients
-   * of release 0.6, which know no claims, do not mistake them for schedules.
+   * Returns the records that publish these claims. Claims are headers of tombstones, so compaction deletes them.
    */
   recordsOf(
     claims: readonly Claim[],

@@ -2,9 +2,6 @@
 // in the compacted topic `schedules.TOPIC`. It holds the *declaration* (when to send, and what) and the *position*, `untilMs`: the time up
 // to which all occurrences are handled. An *instance* is a call of `startSchedule` in some process. It sends jobs and advances the position
 // in one transaction.
-//
-// Clients of release 0.6 may run the same schedule, and know only the declaration, `untilMs` and `writer`. When they send a job, they
-// advance `untilMs` and copy all other fields unchanged, which makes those stale. When they declare the schedule, they drop those fields.
 import { createHash } from "node:crypto";
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
@@ -35,9 +32,9 @@ export interface StoredSchedule extends Clocks {
   readonly declaration: Declaration;
   /**
    * When the instance with this declaration started. If running instances declare a schedule differently, the latest one
-   * applies (`contest.ts`). It is undefined if a client of 0.6 has written the declaration.
+   * applies (`contest.ts`).
    */
-  readonly declaredMs: number | undefined;
+  readonly declaredMs: number;
   /** The position: every occurrence up to this time has become a job, or was omitted. */
   readonly untilMs: number;
   readonly isPaused: boolean;
@@ -54,18 +51,12 @@ interface Json extends Declaration, Clocks {
   readonly writer: string;
   readonly declaredMs?: number | undefined;
   readonly lastRunMs?: number | undefined;
-  /**
-   * A copy of the position, which every current client writes. If it differs or is missing, a client of 0.6 has changed the
-   * record since.
-   */
+  /** A copy of the position, which shows that the other fields are current; see `decodeSchedule`. */
   readonly lastRunAsOfMs?: number | undefined;
   readonly triggerId?: string | undefined;
 }
 
-/**
- * A pause is stored by adding about 3,000 years to the position. Clients of 0.6 know no pause, but they send nothing before
- * that position.
- */
+/** A pause is stored by adding about 3,000 years to the position. */
 const PAUSE_SHIFT_MS = 1e14;
 
 export function encodeSchedule({ declaration, isPaused, untilMs, ...others }: StoredSchedule): string {
@@ -89,16 +80,16 @@ export function decodeSchedule(text: string, where: string): StoredSchedule {
     throw new KafkaClientError(`${where} is not a schedule; remove it`, KafkaError.INVALID_RECORD);
   if (json.version !== 1)
     throw new KafkaClientError(`${where} is of a later release; upgrade this client`, KafkaError.UNSUPPORTED_VERSION);
-  const { cron, timeZone, missed, key, value, headers, declaredMs, triggerId, writer, witness, sentEarly } = json;
+  const { cron, timeZone, missed, key, value, headers, declaredMs = 0, triggerId, writer, witness, sentEarly } = json;
   const declaration = { cron, timeZone, missed, key, value, headers };
   const isPaused = json.untilMs >= PAUSE_SHIFT_MS;
   const untilMs = isPaused ? json.untilMs - PAUSE_SHIFT_MS : json.untilMs;
-  const wasWrittenByOldClient = json.lastRunAsOfMs !== untilMs;
-  // A client of 0.6 does not update `lastRunMs`. If it has left the position exactly on an occurrence, that was the last run.
-  const hasOldClientSentJob = wasWrittenByOldClient && occurrencesOf(declaration)(untilMs - 1) === untilMs;
-  const lastRunMs = hasOldClientSentJob ? untilMs : json.lastRunMs;
-  // Such a client does not add its jobs to `sentEarly` either, so moving the position back would repeat them.
-  const returnToMs = wasWrittenByOldClient ? undefined : json.returnToMs;
+  // In a record that release 0.6 stored last, only the declaration, `untilMs` and `writer` are current. The other fields are
+  // missing or outdated. If the position is exactly on an occurrence, that was the last run. Its jobs are not in `sentEarly`,
+  // so moving the position back would repeat them.
+  const isOutdated = json.lastRunAsOfMs !== untilMs;
+  const lastRunMs = isOutdated && occurrencesOf(declaration)(untilMs - 1) === untilMs ? untilMs : json.lastRunMs;
+  const returnToMs = isOutdated ? undefined : json.returnToMs;
   return { declaration, declaredMs, untilMs, isPaused, lastRunMs, triggerId, writer, witness, returnToMs, sentEarly };
 }
 

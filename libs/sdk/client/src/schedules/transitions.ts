@@ -49,7 +49,7 @@ export function declare(before: StoredSchedule | undefined, declaration: Declara
   const { nowMs, clusterMs = nowMs } = moment;
   if (before === undefined) return create({ declaration, declaredMs: clusterMs }, moment);
   const { cron, timeZone } = before.declaration;
-  const declaredMs = Math.max(clusterMs, (before.declaredMs ?? 0) + 1);
+  const declaredMs = Math.max(clusterMs, before.declaredMs + 1);
   // A position in the future keeps its writer, which tells whether a test or a fast clock has moved it there.
   const writer = before.untilMs > nowMs ? before.writer : moment.writer;
   // The due jobs are sent with the old timing and the new contents. The new timing is stored after the last of them.
