@@ -281,7 +281,7 @@ step("finds damage, and a newer format", async () => {
   for (const [changed, message] of [
     [text.replace('"records":2', '"records":1'), "wrong checksum"],
     [text.slice(0, 200), "not JSON"],
-    [text.replace('"version":1', '"version":3'), "use a newer one"],
+    [text.replace('"version":2', '"version":3'), "use a newer one"],
   ] as const) {
     writeFileSync(file, changed);
     await expect(verifySnapshot(store)).rejects.toThrow(message);

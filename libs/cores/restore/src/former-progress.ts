@@ -36,8 +36,8 @@ interface RestoredPartition {
 }
 
 /**
- * Determines how complete each restored topic and group is. Nothing is known about a partition without a report, as in the bucket
- * of an earlier release.
+ * Determines how complete each restored topic and group is. Nothing is known about a partition for which no broker has uploaded
+ * a report.
  */
 export function compareWithProgress(
   image: MetadataImage,

@@ -7,7 +7,7 @@ import { objectName, parseObjectName } from "./keys";
 import type { EpochStart, Manifest, RemoteSegment } from "./manifest";
 import type { SegmentOrigin } from "./segment-index";
 
-/** Segments of earlier releases, and those without an index, have only the required fields. */
+/** A segment whose index is lost, or has no `origin`, has only the required fields. */
 export type FoundSegment = Pick<SegmentOrigin, "segment" | "epochs"> &
   Partial<SegmentOrigin> & { readonly isLost?: boolean };
 

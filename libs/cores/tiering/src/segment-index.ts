@@ -20,7 +20,7 @@ export interface SegmentIndex {
   readonly aborted: readonly AbortedTransaction[];
   /** The state of the producers at the segment's end, for a replica that begins there. */
   readonly producers: readonly ProducerSnapshotEntry[];
-  /** This is absent in the indexes of earlier releases, so a rebuild must then derive it from the segment. */
+  /** The indexes that release 0.3 uploaded lack it, so a rebuild must then derive it from the segment. */
   readonly origin?: SegmentOrigin;
 }
 

@@ -19,7 +19,7 @@ export interface StatePointer {
   /** The generation of the cluster that uploaded the state, and the offset in that cluster's metadata log. */
   readonly generation: number;
   readonly offset: number;
-  /** The controller's term; see `isBucketAhead`. Earlier releases do not write it. */
+  /** The controller's term; see `isBucketAhead` and `hasSpareCopy`. */
   readonly term?: string | undefined;
   readonly uploadedMs: number;
 }

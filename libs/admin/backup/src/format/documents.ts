@@ -7,21 +7,15 @@ import { sha256, snapshotOfPath } from "./record-files";
 import { type Checkpoint, filesOf, type Snapshot } from "./snapshot";
 
 const FORMAT = "moldau-backup";
-const VERSION = 1;
-/**
- * A snapshot with tenants has this version, so that a release without tenants rejects it. That release would restore the ACLs
- * of the tenants' users without their memberships.
- */
-const VERSION_WITH_TENANTS = 2;
+const VERSION = 2;
 export const CHECKPOINT_PATH = "unfinished.json";
 
 export function snapshotPath(number: number): string {
   return `snapshots/${String(number).padStart(6, "0")}.json`;
 }
 
-function documentOf(content: Checkpoint & Pick<Snapshot, "tenants">): Buffer {
-  const version = content.tenants ? VERSION_WITH_TENANTS : VERSION;
-  const document = { format: FORMAT, version, sha256: sha256(JSON.stringify(content)), content };
+function documentOf(content: Checkpoint): Buffer {
+  const document = { format: FORMAT, version: VERSION, sha256: sha256(JSON.stringify(content)), content };
   return Buffer.from(`${JSON.stringify(document)}\n`);
 }
 
@@ -73,9 +67,10 @@ async function readDocument<T extends Checkpoint>(
   }
   if (document?.format !== FORMAT) throw damaged("not of a backup");
   const { version, content } = document;
-  if (version !== VERSION && version !== VERSION_WITH_TENANTS) {
+  // Backups without tenants had version 1 up to release 0.7. Their content has the same form.
+  if (version !== 1 && version !== VERSION) {
     throw new BackupError(
-      `${path} has format version ${version}, and this release reads up to ${VERSION_WITH_TENANTS}; use a newer one`,
+      `${path} has format version ${version}, and this release reads up to ${VERSION}; use a newer one`,
     );
   }
   if (!content || sha256(JSON.stringify(content)) !== document.sha256) throw damaged("wrong checksum");
@@ -111,7 +106,8 @@ export async function readSnapshot(
 ): Promise<Snapshot> {
   const number = wanted ?? (await snapshotNumbers(store, call)).at(-1);
   const snapshot = number && (await readDocument<Snapshot>(store, snapshotPath(number), call));
-  if (snapshot) return snapshot;
+  // The snapshots that earlier releases stored may lack the share groups.
+  if (snapshot) return { ...snapshot, shareGroups: snapshot.shareGroups ?? [] };
   const others = (await snapshotNumbers(store, call)).reverse().map(String);
   if (others.length > 0) throw new BackupError(`${store.location} has no snapshot ${number}, only ${some(others)}`);
   throw new BackupError(

@@ -1,5 +1,5 @@
-// The description of a cluster in a backup. These types are stored as JSON, so a change that older releases would
-// misread needs a new VERSION in documents.ts.
+// The description of a cluster in a backup. These types are stored as JSON, so a change of their
+// meaning needs a new VERSION in documents.ts.
 import type { Acl, ConfigResourceName, QuotaEntity, TopicPolicy, WorkloadRecord } from "@moldau/client";
 import type { Tenant, TopicAlias, TopicOffer } from "@moldau/extensions";
 import { sum } from "../work";
@@ -38,7 +38,7 @@ export interface SavedTopic {
 export interface SavedGroup {
   groupId: string;
   offsets: { topic: string; partition: number; offset: number; metadata: string }[];
-  /** The topics in which the group has further offsets, which are left out. Earlier releases did not save them. */
+  /** The topics in which the group has further offsets, which are left out. Absent if none are known. */
   omittedTopics?: string[];
 }
 
@@ -81,11 +81,8 @@ export interface Snapshot extends Checkpoint, Settings {
   time: string;
   /** Consumer groups and streams groups. An application sends its topology again when it joins. */
   groups: SavedGroup[];
-  /**
-   * The start offsets of share groups; absent in older backups. They are not in `groups`, because an older release would
-   * restore them as consumer groups.
-   */
-  shareGroups?: SavedGroup[];
+  /** The start offsets of share groups. */
+  shareGroups: SavedGroup[];
   /** Absent in older backups, of which no two parts are known to be of the same moment. */
   activity?: Activity;
   /** Absent in older backups, and in those of Apache Kafka. */
@@ -123,7 +120,7 @@ export function summaryOf(snapshot: Snapshot): SnapshotSummary {
     topics: topics.length,
     records: recordsIn(files),
     bytes: sum(files, ({ bytes }) => bytes),
-    groups: groups.length + (snapshot.shareGroups?.length ?? 0),
+    groups: groups.length + snapshot.shareGroups.length,
     configs: configs.length,
     quotas: quotas.length,
     acls: acls.length,

@@ -11,7 +11,7 @@ type Contents = Pick<Snapshot, "topics" | "groups" | "shareGroups">;
  * Returns for each group the topics that had deleted records before the group read them. A restore renumbers the records, so the
  * group's consumers can no longer notice the gap.
  */
-export function lostInputsOf({ topics, groups, shareGroups = [] }: Contents): Map<string, string[]> {
+export function lostInputsOf({ topics, groups, shareGroups }: Contents): Map<string, string[]> {
   const saved = new Map(topics.map(({ name, partitions }) => [name, partitions]));
   const lost = new Map<string, string[]>();
   for (const { groupId, offsets } of [...groups, ...shareGroups]) {
@@ -36,7 +36,7 @@ export function planWorkloads(
   { prefix, isWhole }: { prefix: string; isWhole: boolean },
 ): WorkloadRecord[] {
   const topics = new Set(restored.topics.map(({ name }) => name));
-  const groups = new Set([...restored.groups, ...(restored.shareGroups ?? [])].map(({ groupId }) => groupId));
+  const groups = new Set([...restored.groups, ...restored.shareGroups].map(({ groupId }) => groupId));
   const lostInputs = lostInputsOf(restored);
   const copiesOf = (names: readonly string[]) => names.map((name) => prefix + name).filter((name) => topics.has(name));
 

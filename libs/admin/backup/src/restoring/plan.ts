@@ -37,7 +37,7 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
   const topics = selectTopics(snapshot.topics, options, `snapshot ${snapshot.number}`);
   const isWhole = options.topics === undefined && prefix === "";
   const setting = <T>(part: Part, list: T[]): T[] => (isWhole && !without.includes(part) ? list : []);
-  const renamed = (saved: readonly SavedGroup[] = []): SavedGroup[] =>
+  const renamed = (saved: readonly SavedGroup[]): SavedGroup[] =>
     groupsOf(without.includes("groups") ? [] : saved, topics).map(({ groupId, offsets }) => ({
       groupId: prefix + groupId,
       offsets: offsets.map((each) => ({ ...each, topic: prefix + each.topic })),
@@ -104,7 +104,7 @@ export async function checkRestore(
     );
   }
 
-  if (plan.groups.length + (plan.shareGroups?.length ?? 0) > 0) await giveUpLostGroupOffsets(admin, watcher);
+  if (plan.groups.length + plan.shareGroups.length > 0) await giveUpLostGroupOffsets(admin, watcher);
   await checkGroups(admin, plan);
 
   if (plan.acls.length > 0 && !(await unless(admin.describeAcls(), KafkaError.SECURITY_DISABLED))) {
@@ -142,7 +142,7 @@ export async function checkRestore(
   return { hasBegun, missing, liveTopics: [...existing.keys()].filter((name) => !isMarker(name)) };
 }
 
-async function checkGroups(admin: Admin, { groups, shareGroups = [] }: Snapshot): Promise<void> {
+async function checkGroups(admin: Admin, { groups, shareGroups }: Snapshot): Promise<void> {
   const shareIds = new Set(shareGroups.map(({ groupId }) => groupId));
   const ids = new Set([...shareIds, ...groups.map(({ groupId }) => groupId)]);
   const existing = (ids.size === 0 ? [] : await admin.listGroups()).filter(({ groupId }) => ids.has(groupId));

@@ -216,7 +216,7 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
     })),
   );
   const byName = new Map(partitions.map((each) => [nameOf(each.at), each]));
-  const { groups, shareGroups = [] } = plan;
+  const { groups, shareGroups } = plan;
   for (const position of [...groups, ...shareGroups].flatMap(({ offsets }) => offsets))
     byName.get(nameOf(position))!.positions.push(position);
   const translations = new Map(groups.flatMap(({ offsets }) => offsets.map((each) => [each, translationOf(each)])));

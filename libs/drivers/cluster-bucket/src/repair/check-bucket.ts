@@ -8,7 +8,7 @@ import { bucketPartitionOf, remoteSizeOf } from "@moldau/tiering";
 import { forEachLimited } from "@moldau/timers";
 import { type Owner, OWNER_KEY, swapOwner } from "../owner";
 import { readProgress } from "../read-progress";
-import { putState, readState, readStateCopy, spareKeyOf, STATE_PREFIX } from "../state/state-document";
+import { hasSpareCopy, putState, readState, readStateCopy, spareKeyOf, STATE_PREFIX } from "../state/state-document";
 import { checkPartition } from "./check-partition";
 import { findOwner } from "./find-owner";
 import { type CheckOptions, type Finding, rebuiltOutcome } from "./finding";
@@ -92,8 +92,8 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
 }
 
 /**
- * Guesses from a topic's settings whether the bucket holds a copy of it, instead of tiered segments. The segments of earlier
- * releases do not show their mode. After a wrong `true`, a restore would compact the records of a tiered topic.
+ * Guesses from a topic's settings whether the bucket holds a copy of it, instead of tiered segments. A segment whose index
+ * is lost, or has no `origin`, does not show its mode. After a wrong `true`, a restore would compact the records of a tiered topic.
  */
 export function isCopied(topic: string, configs: ReadonlyMap<string, string>): boolean {
   return isInternalTopic(topic) || configs.get("cleanup.policy")?.includes("compact") === true;
@@ -105,8 +105,7 @@ async function checkCluster(check: BucketCheck): Promise<CheckedCluster | undefi
   const former = await findOwner(store, { signal });
   const pointer = former.owner?.state;
   const keys = pointer ? [pointer.key] : [];
-  // Earlier releases, which store no term, write no spare copy either.
-  if (pointer?.term !== undefined) keys.push(spareKeyOf(pointer.key));
+  if (hasSpareCopy(pointer)) keys.push(spareKeyOf(pointer.key));
   const copies = await Promise.all(
     keys.map(async (key) => ({ key, ...(await readStateCopy(store, key, { signal })) })),
   );

@@ -16,7 +16,7 @@ import { decodeOwner, type Owner, OWNER_KEY } from "../owner";
 import { ownerOfState, parseStateKey, SPARE_PREFIX, spareKeyOf, STATE_PREFIX } from "../state/state-document";
 
 export interface FoundOwner {
-  /** Undefined if neither the object nor a state remains. Its id is empty if an earlier release has written the state. */
+  /** Undefined if neither the object nor a state remains. Its id is empty if the state names no uploader. */
   readonly owner: Owner | undefined;
   /** The version that a write must expect. */
   readonly version: string | null;

@@ -52,14 +52,6 @@ it("rejects a bucket that has uploads but no heartbeats", async () => {
   expect(await outcomeOf()).toMatch(/still writing/);
 });
 
-it("rejects the bucket of an idle cluster of release 2e6674d7, which only checks its state once a minute", async () => {
-  const upload = { image: formerImage(), claim: CLAIM, encryptionKey: undefined, nowMs: 0 };
-  const { state } = (await readOwner(store, {}))!.owner;
-  setInterval(() => void uploadState(store, upload), 60_000);
-  expect(await outcomeOf()).toMatch(/still writing/);
-  expect((await readOwner(store, {}))!.owner).toMatchObject({ ...CLAIM, state });
-});
-
 it("restores despite one late write, and despite a cluster that does not own the bucket", async () => {
   startFormer({ generation: 0, id: "another" });
   setTimeout(() => void store.put("cluster/heartbeat", Buffer.from("late")), 12_000);

@@ -6,8 +6,8 @@ import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError } from "@moldau/restore";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
 import { sleep } from "@moldau/timers";
-import { DamagedDocument, decodeDocument, encodeDocument } from "../documents";
-import { isSameClaim, type Owner, OWNER_KEY, readOwner, swapOwner } from "../owner";
+import { decodeDocument, encodeDocument } from "../documents";
+import { isSameClaim, type Owner, OWNER_KEY, readOwner } from "../owner";
 import { FORCE_KEY, OVERLAY_KEY } from "../settings";
 
 const HEARTBEAT_KEY = "cluster/heartbeat";
@@ -18,8 +18,6 @@ const INTERVAL_MS_MAX = 10_000;
  * one heartbeat.
  */
 const SILENT_POLLS = 5;
-/** A controller of release 0.3 sends no heartbeats, and reads the owner once a minute. */
-const PROBE_MS = 70_000;
 
 interface Heartbeat {
   readonly atMs: number;
@@ -55,11 +53,7 @@ export async function sendHeartbeats(store: ObjectStore, options: HeartbeatOptio
 /** Resolves when the bucket has not changed for 2.5 heartbeat intervals. @throws BucketError if its owner is running */
 export async function requireStopped(store: ObjectStore, owner: Owner, { signal }: CallOptions): Promise<void> {
   const heartbeat = await store.get(HEARTBEAT_KEY, { signal });
-  const isEarlierRelease = heartbeat === undefined && owner.state?.term === undefined;
-  const isRunning =
-    (await isWritten(store, { intervalMs: intervalOf(heartbeat), signal })) ||
-    (isEarlierRelease && (await respondsToProbe(store, { signal })));
-  if (!isRunning) return;
+  if (!(await isWritten(store, { intervalMs: intervalOf(heartbeat), signal }))) return;
   throw new BucketError(
     `cluster ${owner.clusterId} is still writing to ${store.location}, so nothing was restored or changed. ` +
       `To rehearse a restore, add --read-only (${OVERLAY_KEY}). To replace that cluster, stop it, or add --force (${FORCE_KEY}=true)`,
@@ -85,33 +79,8 @@ async function isWritten(
 }
 
 /**
- * Detects a running controller of release 0.3, which sends no heartbeats. The probe lowers the offset in the owner's pointer to
- * the uploaded metadata by one, so that such a controller uploads it again. The pointer keeps its key and its hash, so an
- * interrupted probe does no harm.
- */
-async function respondsToProbe(store: ObjectStore, { signal }: CallOptions): Promise<boolean> {
-  const read = () =>
-    readOwner(store, { signal }).catch((error: unknown) => {
-      if (!(error instanceof DamagedDocument)) throw error;
-      return undefined;
-    });
-  const former = await read();
-  const state = former?.owner.state;
-  // A release without heartbeats never replaces a damaged owner.
-  if (!state) return false;
-  const next = { ...former.owner, state: { ...state, offset: state.offset - 1 } };
-  if (!(await swapOwner(store, { former, next, signal }))) return true;
-  for (let waitedMs = 0; ; waitedMs += INTERVAL_MS_MIN) {
-    await sleep(INTERVAL_MS_MIN, { signal });
-    const probed = await read();
-    if (probed?.owner.state?.offset !== next.state.offset) return true;
-    if (waitedMs >= PROBE_MS) return !(await swapOwner(store, { former: probed, next: former.owner, signal }));
-  }
-}
-
-/**
  * Returns a text that changes while a cluster writes to the bucket. The sizes of the manifests reveal brokers that run without a
- * controller, and releases that send no heartbeats.
+ * controller.
  */
 async function fingerprintOf(store: ObjectStore, options: CallOptions): Promise<string> {
   let manifestBytes = 0;

@@ -44,9 +44,8 @@ export interface RestoreReport {
   readonly partitions: readonly PartitionReport[];
   readonly cutOffsets: readonly CutOffset[];
   readonly notes: readonly string[];
-  /** Absent in the reports of earlier releases. */
-  readonly workloads?: readonly Workload[];
-  readonly rebuilds?: readonly Rebuild[];
+  readonly workloads: readonly Workload[];
+  readonly rebuilds: readonly Rebuild[];
 }
 
 export function reportKeyOf(generation: number): string {
@@ -59,7 +58,10 @@ export async function readReport(
 ): Promise<RestoreReport | undefined> {
   const key = reportKeyOf(generation);
   const bytes = await store.get(key, { signal });
-  return bytes && decodeDocument<RestoreReport>(nameOf(store, key), bytes, { formerClusterId: "string" });
+  if (bytes === undefined) return undefined;
+  const report = decodeDocument<RestoreReport>(nameOf(store, key), bytes, { formerClusterId: "string" });
+  // The reports that earlier releases stored may lack either list.
+  return { ...report, workloads: report.workloads ?? [], rebuilds: report.rebuilds ?? [] };
 }
 
 /** Keeps the cut offsets of an earlier attempt in this generation, because a repetition finds nothing left to cut. */
@@ -110,7 +112,7 @@ export function reportText(report: RestoreReport): string {
       : []),
     ...(cuts.length > 0 ? [[["GROUP", "TOPIC", "PARTITION", "COMMITTED", "CUT TO"], ...cuts]] : []),
   ];
-  return `${tables.map(columns).join("\n\n")}\n${rebuildsText(report.rebuilds ?? [])}`;
+  return `${tables.map(columns).join("\n\n")}\n${rebuildsText(report.rebuilds)}`;
 }
 
 /** Producers choose timestamps, and a date cannot represent all of them. */

@@ -68,7 +68,7 @@ export async function restore(cluster: NewCluster, options: RestoreOptions): Pro
     ...plan.report,
     notes: [
       ...plan.report.notes,
-      ...(isReadOnly && plan.report.workloads!.length > 0 ? [REHEARSAL_NOTE] : []),
+      ...(isReadOnly && plan.report.workloads.length > 0 ? [REHEARSAL_NOTE] : []),
       ...[...replacedUsers].map((name) => `The user ${name} has the password of the new cluster.`),
     ],
   };

@@ -52,7 +52,7 @@ export interface PartitionPlace extends CallOptions {
   readonly store: ObjectStore;
   readonly topic: Pick<TopicImage, "id" | "name">;
   readonly partition: number;
-  /** Needed only to rebuild a manifest from the segments of an earlier release. */
+  /** Needed only to rebuild a manifest from segments that do not show their mode; see `isCopied`. */
   readonly isCompacted?: boolean;
   readonly lostEndOf?: LostEndFinder;
 }

@@ -29,7 +29,7 @@ interface StateDocument {
   /** The number of records with credentials, whether or not `credentials` has them. */
   readonly credentialCount: number;
   readonly credentials?: Sealed;
-  /** What is needed to rebuild the owner. Earlier releases do not write it. */
+  /** What is needed to rebuild the owner. The states that release 0.3 uploaded lack it. */
   readonly uploader?: { readonly id: string; readonly term: string | undefined; readonly uploadedMs: number };
 }
 
@@ -55,6 +55,11 @@ export interface StateContent extends CallOptions {
 /** Nothing else in the bucket has settings, users and ACLs, so each state is stored twice. */
 export function spareKeyOf(stateKey: string): string {
   return stateKey.replace(STATE_PREFIX, SPARE_PREFIX);
+}
+
+/** Whether the state was uploaded with a spare copy. The states that release 0.3 uploaded have neither that copy nor a term. */
+export function hasSpareCopy(pointer: StatePointer | undefined): pointer is StatePointer & { term: string } {
+  return pointer?.term !== undefined;
 }
 
 /** Parses a key of the form `cluster/state/GENERATION-OFFSET-HASH.json`, or that of a spare copy. */

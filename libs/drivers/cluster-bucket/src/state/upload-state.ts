@@ -9,7 +9,7 @@ import { topicKeyOf } from "@moldau/tiering";
 import { type Owner, OWNER_KEY, type StatePointer, swapOwner } from "../owner";
 import { findOwner, manifestsIn } from "../repair/find-owner";
 import { ACCEPT_EMPTY_KEY } from "../settings";
-import { parseStateKey, putState, type StateContent } from "./state-document";
+import { hasSpareCopy, parseStateKey, putState, type StateContent } from "./state-document";
 
 export interface StateUpload extends StateContent {
   /** Whether the upload also replaces a state of the same offset, which may be corrupt or have another encryption key. */
@@ -45,8 +45,8 @@ export async function uploadState(store: ObjectStore, upload: StateUpload): Prom
     if (!(await swapOwner(store, { former, next, signal }))) continue;
     await deleteEarlierStates(store, { current: uploaded.state, replaced: stored, signal });
     // The upload has repaired something if it replaced a damaged owner, or a state that lacked one of its two copies. A first
-    // upload and a state of an earlier release, which has no term and no spare copy, do not count.
-    const lostState = !former.hasState && stored?.term !== undefined ? stored.key : undefined;
+    // upload does not count.
+    const lostState = !former.hasState && hasSpareCopy(stored) ? stored.key : undefined;
     const repaired = former.defect !== undefined && bucketLocationOf(image) !== undefined ? OWNER_KEY : lostState;
     return { kind: "uploaded", omittedCredentials: uploaded.omittedCredentials, repaired };
   }
