@@ -84,7 +84,7 @@ function noteOfLoss({ isAborted, groups }: NonNullable<ReplicaComparison["losses
   return `the offsets are used again${readers}`;
 }
 
-async function textOf({ partitions, omitted, setAside, losses = [] }: ReplicaComparison): Promise<string> {
+async function textOf({ partitions, omitted, setAside, losses }: ReplicaComparison): Promise<string> {
   const columns = ["PARTITION", "BROKER", "STATE", "START", "COMMITTED", "END", "EPOCH", "SIZE", "NOTE"];
   const rows = partitions.flatMap((partition) => partition.replicas.map((replica) => rowOf(partition, replica)));
   const sections = [rows.length === 0 ? "No partition is offline." : await table(columns, rows)];

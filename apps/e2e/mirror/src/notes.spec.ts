@@ -174,7 +174,6 @@ test("a cut-over without the permissions to write offsets and to create topics",
 test("a share group of which the source shows only the start offset", async () => {
   const name = "queued";
   await startMirror(name);
-  // Release 0.4 denies this request to a mirror without ClusterAction.
   const fault = await source.cluster.failRequests({
     api: "ReadShareGroupState",
     error: "CLUSTER_AUTHORIZATION_FAILED",

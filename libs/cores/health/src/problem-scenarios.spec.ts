@@ -197,7 +197,7 @@ const remote = (facts: Partial<NonNullable<ReplicaFacts["remote"]>>): World => (
   replicas: [{ remote: { bytes: 1, uploadLagBytes: 0, uploadLagMs: 0, error: null, ...facts } }],
 });
 const comparison = (facts: Partial<NonNullable<HealthFacts["replicas"]>>): World => ({
-  seen: { replicas: { partitions: [], omitted: 0, setAside: [], ...facts } },
+  seen: { replicas: { partitions: [], omitted: 0, setAside: [], losses: [], ...facts } },
 });
 const draining = (decommission: "draining" | "drained"): World => ({
   balancer: { brokers: [{ nodeId: 3, replicas: 1, decommission } as BalancerStatus["brokers"][number]] },

@@ -3,10 +3,10 @@
 // listeners, whose names are in upper case.
 import type { NodeId } from "@moldau/base";
 
-/** The marker of a gateway that does not list coordinators as brokers. */
+/** Every gateway has this marker. While one without it runs, gateways of release 0.7 list coordinators as brokers. */
 export const BROKERS_ONLY_MARKER = "brokers-only";
 
-/** The marker of a gateway that can derive addresses from racks and port offsets. */
+/** Every gateway has this marker. While one without it runs, gateways of release 0.7 ignore racks and port offsets. */
 export const PLACEMENT_MARKER = "racks-and-offsets";
 
 /** The marker of a gateway or coordinator that the cluster forgets when it has ended. Its host is the name of the node's machine. */

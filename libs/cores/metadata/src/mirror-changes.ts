@@ -14,7 +14,7 @@ import type {
   TopicPolicy,
 } from "@moldau/extensions";
 import type { MirrorTask } from "./mirrors";
-import type { Mirror, MirrorAcl } from "./stored/schemas";
+import type { MirrorAcl } from "./stored/schemas";
 
 /** A topic as the source has it. */
 export interface SourceTopic {
@@ -109,27 +109,6 @@ export type MirrorChange =
   | { readonly kind: "policy"; readonly name: string; readonly policy?: TopicPolicy }
   | { readonly kind: "offer"; readonly change: OfferChange }
   | { readonly kind: "reviewed"; readonly review: MirrorReview };
-
-/** A controller reports the revision of the changes that it knows. Release 0.4 has revision 0, and 0.5 has 1. */
-export const MIRROR_CHANGES_REVISION = 2;
-
-/** Returns the revision that a change requires. A controller of a lower revision would fail at this change, or misread it. */
-export function revisionOf(change: MirrorChange, mirror: Mirror | undefined): number {
-  switch (change.kind) {
-    case "hand-back":
-      return 2;
-    case "promote":
-      return change.topics ? 1 : 0;
-    case "take-over":
-      return mirror?.promotion?.topics ? 1 : 0;
-    case "freeze-topic":
-      return change.isUnrelated ? 1 : 0;
-    case "adopt-topic":
-      return change.partitionEpochs ? 1 : 0;
-    default:
-      return ["standby", "plan-truncation", "remove-topic", "claim-acls", "reviewed"].includes(change.kind) ? 1 : 0;
-  }
-}
 
 interface PartitionRef {
   readonly topicId: Uuid;

@@ -14,17 +14,12 @@ it("a single replica commits while it is being moved", () => {
   expect(leaderOf({ replicas: [2, 1], adding: [2], isr: [1] }).highWatermark).toBe(5);
 });
 
-it.each([
-  [[], 5],
-  [[2], 0],
-])("after an adding replica has left the ISR, the ELR %j allows commits up to %i", (elr, highWatermark) => {
-  const move = { replicas: [1, 2, 3], adding: [2, 3] };
-  const leader = leaderOf({ isr: [1, 2], ...move });
-  const shrunk = { ...epochs, partitionEpoch: 1, isr: [1] };
-  leader.onIsrResponse(leader.proposeIsr(1, 31_000)!, { kind: "accepted", ...shrunk }, 31_000);
+it("a single replica commits as soon as an adding replica has left the ISR", () => {
+  const leader = leaderOf({ replicas: [1, 2, 3], adding: [2, 3], isr: [1, 2] });
+  const proposal = leader.proposeIsr(1, 31_000)!;
   expect(leader.highWatermark).toBe(0);
-  leader.assign({ elr, ...shrunk, ...move }, 31_000);
-  expect(leader.highWatermark).toBe(highWatermark);
+  leader.onIsrResponse(proposal, { kind: "accepted", ...epochs, partitionEpoch: 1, isr: [1] }, 31_000);
+  expect(leader.highWatermark).toBe(5);
 });
 
 it("a follower with a full disk leaves the ISR before one that is only slow", () => {

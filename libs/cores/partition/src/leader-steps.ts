@@ -164,9 +164,7 @@ export abstract class LeaderSteps extends ReplicaView {
       if (answer.leaderEpoch !== state.leaderEpoch || answer.partitionEpoch <= this.knownPartitionEpoch) return;
       this.knownPartitionEpoch = answer.partitionEpoch;
       state.isRecoveryUnreported = false;
-      const isr = new Set(answer.isr);
-      this.mayHaveElr ||= isrDifference(state.inSync.isr, isr).shrank;
-      this.settleIsr(isr, nowMs);
+      this.settleIsr(new Set(answer.isr), nowMs);
     } else if (state.inSync.kind === "pending" && this.knownPartitionEpoch === proposal.partitionEpoch) {
       if (answer.kind === "unknown") state.inSync.unanswered = true;
       else {

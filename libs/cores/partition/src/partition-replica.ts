@@ -77,7 +77,6 @@ export class PartitionReplica extends LeaderSteps {
     if (!isFirstAssignment && assignment.partitionEpoch < this.knownPartitionEpoch) return { kind: "unchanged" };
     // The response to a proposal has only the ISR, so the metadata of the same partition epoch still add to it.
     this.addingCount = assignment.adding?.length ?? 0;
-    this.mayHaveElr = (assignment.elr?.length ?? 0) > 0;
     if (!isFirstAssignment && assignment.partitionEpoch === this.knownPartitionEpoch) {
       this.advanceHighWatermark(nowMs);
       return { kind: "unchanged" };

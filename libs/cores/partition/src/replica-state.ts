@@ -86,7 +86,6 @@ export interface Assignment {
   isr: readonly NodeId[];
   /** The members of `replicas` that a reassignment is adding. */
   adding?: readonly NodeId[];
-  elr?: readonly NodeId[];
   /** The leader has to report its recovery, also if its ISR stays as it is. */
   isRecovering?: boolean;
 }

@@ -19,8 +19,6 @@ export abstract class ReplicaView {
   protected assigned: readonly NodeId[] = [];
   /** The number of replicas that a reassignment is adding. */
   protected addingCount = 0;
-  /** Whether the controller lists eligible leader replicas, or may do so after a change that the metadata do not show yet. */
-  protected mayHaveElr = false;
   /** The last high watermark that a follower has received from the leader. */
   protected leaderHighWatermark = -1;
   protected readonly producerState = new ProducerState();
@@ -79,13 +77,10 @@ export abstract class ReplicaView {
   }
   /**
    * min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. Replicas that are being
-   * added do not raise it. Controllers before release 0.5 do count them, and list eligible leader replicas (ELR) while the ISR
-   * is below that higher minimum. An ELR is valid only while nothing is committed, so the higher minimum applies here as long
-   * as there may be one.
+   * added do not raise it.
    */
   get effectiveMinIsr(): number {
-    const factor = this.mayHaveElr ? this.assigned.length : this.replicationFactor;
-    return Math.max(1, Math.min(this.settings.minInsyncReplicas, factor));
+    return Math.max(1, Math.min(this.settings.minInsyncReplicas, this.replicationFactor));
   }
   /** The number of replicas, without those that a reassignment is adding. */
   get replicationFactor(): number {

@@ -39,7 +39,7 @@ export interface ShareStateCalls {
   };
   /**
    * Stores a newer leader epoch, which fences the writes of former leaders. With `pageOffset`, returns one page of the ranges
-   * from that record offset on. `isPage` confirms it, because an earlier release ignores the field and returns all ranges.
+   * from that record offset on. `isPage` confirms it, because a leader of release 0.7 otherwise limits the size of the state.
    * If no leader has read the state since the election of one of the `rewinds`, the state is first truncated at that rewind's
    * offset.
    */

@@ -77,7 +77,6 @@ export function followController(options: ControllerRouteOptions): Service<typeo
       const leftMs = endMs - options.monotonicMs();
       const isReplyLost = error instanceof PeerUnavailable && error.mayHaveBeenSent;
       if (!isReplyLost || leftMs < ATTEMPT_MIN_MS || context.signal?.aborted) throw error;
-      // A controller of release 0.6 does not have the method.
       const recovered = await route.recoverReply({ requestId }, forwarded(context, leftMs)).catch(() => undefined);
       if (recovered?.reply === undefined) throw error;
       return method.reply.decode(recovered.reply);

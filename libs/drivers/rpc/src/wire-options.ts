@@ -36,7 +36,7 @@ export function announce(metadata: Metadata, options: WireOptions): void {
   metadata.set(MESSAGE_MAX_KEY, String(maxMessageOf(options)));
 }
 
-/** The longest message that the other end accepts. Older versions do not send it. */
+/** The longest message that the other end accepts. The default applies if it names no valid limit. */
 export function peerMessageLimit(metadata: Metadata): number {
   const bytes = Number(metadata.get(MESSAGE_MAX_KEY)[0]);
   return bytes > 0 ? bytes : FRAME_BYTES_MAX;

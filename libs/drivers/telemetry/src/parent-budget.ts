@@ -1,9 +1,6 @@
 // A parent is a trace context in which a caller has already decided to sample.
 import { RecentUsage } from "./recent-usage";
 
-const RECORDS_PER_TRACE = 4_000;
-const RECORDS_AT_ONCE_MAX = 400_000;
-
 /**
  * A token bucket for following the sampling decisions of callers, which would otherwise decide how much CPU time tracing takes.
  * The less a caller has recently taken, the more it may overdraw the bucket. The heaviest caller may not, and so waits until the debt
@@ -12,7 +9,6 @@ const RECORDS_AT_ONCE_MAX = 400_000;
 export class ParentBudget {
   readonly #usage = new RecentUsage();
   #traces: number;
-  #spentRecords = 0;
   #refilledMs = -Infinity;
 
   /** `limited` counts the requests that may have lost a trace to the limit. */
@@ -31,7 +27,6 @@ export class ParentBudget {
     this.#refilledMs = nowMs;
     this.#usage.advance(nowMs);
     this.#traces = Math.min(this.tracesPerSecond * this.burstSeconds, this.#traces + earned);
-    this.#spentRecords = Math.max(0, this.#spentRecords - earned * RECORDS_PER_TRACE);
   }
 
   get hasTrace(): boolean {
@@ -45,16 +40,5 @@ export class ParentBudget {
     if (caller) this.#usage.add(caller);
     this.#traces--;
     return true;
-  }
-
-  /** @deprecated Gateways limit their search by CPU time. Programs can reach this method through `moldau/testkit`. */
-  records(hasContexts: boolean): number {
-    const recordsMax = Math.min(RECORDS_AT_ONCE_MAX, this.tracesPerSecond * RECORDS_PER_TRACE);
-    return (hasContexts ? recordsMax : recordsMax / 2) - this.#spentRecords;
-  }
-
-  /** @deprecated See `records`. */
-  spendRecords(count: number): void {
-    this.#spentRecords += count;
   }
 }

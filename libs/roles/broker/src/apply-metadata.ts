@@ -286,7 +286,7 @@ export class MetadataApplier {
       this.#grantOwner(hosted, context.observer.image);
       directories.note(hosted);
       moves.note(hosted);
-      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, elr } = image;
+      const { leader: leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding } = image;
       if (!tiering.admits(hosted, image, () => this.#assign(hosted))) {
         fetchers.unfollow(hosted);
         hosted.replica.awaitLeadership(leaderEpoch, context.clock.nowMs());
@@ -296,7 +296,7 @@ export class MetadataApplier {
       // After an unclean election, the leader of a partition in tiered storage reports its recovery to the controller.
       // Otherwise it would wait for the store again after each restart. Other partitions ignore this state.
       const isRecovering = image.leaderRecoveryState === LeaderRecoveryState.RECOVERING && tiering.leads(hosted);
-      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, elr, isRecovering };
+      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, isRecovering };
       const transition = hosted.replica.assign(assignment, nowMs);
       hosted.settle();
       this.#options.absent.note(hosted);

@@ -1,7 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import type { ChangeMirrorReply, ChangeMirrorRequest } from "@moldau/contracts";
 import { changeMirror, policiesForMirror } from "@moldau/control";
-import { MIRROR_CHANGES_REVISION, type MirrorChange } from "@moldau/metadata";
+import type { MirrorChange } from "@moldau/metadata";
 import { PolicyCheck } from "@moldau/policies";
 import type { Logger } from "@moldau/telemetry";
 import type { ControllerContext } from "./handle/controller-api";
@@ -48,8 +48,8 @@ export function mirrorChanges(
         errorMessage: errorMessage ?? "",
         leaderId: quorum.leaderId,
         metadataOffset,
-        // During a rolling upgrade, this tells the gateway which kinds of changes this controller knows.
-        revision: MIRROR_CHANGES_REVISION,
+        // A gateway of release 0.7 rejects most changes unless the controller reports this revision.
+        revision: 2,
       };
     } catch (error) {
       if (isTemporaryFailure(error)) return notActive();

@@ -1,4 +1,4 @@
-import { BROKERS_ONLY_MARKER, closedPortMarker, poolMarker, SELF_MARKER } from "@moldau/metadata";
+import { closedPortMarker, poolMarker, SELF_MARKER } from "@moldau/metadata";
 import { advertise, CLIENT_SHARES, nodeOfName, shareOf, successorOf, type AdvertisedNode } from "./advertise";
 
 const node = (nodeId: number, options: Partial<AdvertisedNode> & { kafkaPort?: number } = {}): AdvertisedNode => ({
@@ -48,12 +48,8 @@ describe("self", () => {
 
 describe("ports", () => {
   const policy = { kind: "ports", listener: "PLAINTEXT", own: { host: "gw", port: 9292 } } as const;
-  const earlierGateway = (nodeId: number, options: Partial<AdvertisedNode> = {}) =>
+  const gateway = (nodeId: number, options: Partial<AdvertisedNode> = {}) =>
     node(nodeId, { roles: ["gateway"], kafkaPort: 9092, ...options });
-  const gateway = (nodeId: number, options: Partial<AdvertisedNode> = {}) => {
-    const { endpoints, ...rest } = earlierGateway(nodeId, options);
-    return { ...rest, endpoints: new Map([...endpoints, [BROKERS_ONLY_MARKER, policy.own]]) };
-  };
   const coordinator = node(101, { roles: ["coordinator"] });
   const brokers = Array.from({ length: 12 }, (_, i) => node(i + 1));
   const addressesBy = (nodes: AdvertisedNode[]) =>
@@ -71,12 +67,6 @@ describe("ports", () => {
 
   it("advertises its own ports while no gateway is registered", () => {
     expect(advertise([node(1)], policy).of(1)).toMatchObject({ host: "gw", port: 9293 });
-  });
-
-  it("lists coordinators while a gateway of an earlier release runs", () => {
-    const listedWith = (other: AdvertisedNode) => [...addressesBy([node(1), coordinator, gateway(301), other]).keys()];
-    expect(listedWith(earlierGateway(302))).toEqual([1, 101]);
-    expect(listedWith(earlierGateway(302, { fenced: true }))).toEqual([1]);
   });
 
   it("can name a broker for a coordinator whose address a gateway's stop has not changed", () => {

@@ -2,13 +2,11 @@ import { type NodeId, shardOf } from "@moldau/base";
 import {
   type Anchor,
   anchoredGateway,
-  BROKERS_ONLY_MARKER,
   type ClientPlan,
   closedPortMarker,
   closestGateways,
   isEphemeral,
   isInPool,
-  PLACEMENT_MARKER,
   portOffsetOf,
   routeKey,
 } from "@moldau/metadata";
@@ -46,8 +44,8 @@ interface ByName {
 /** Clients are divided into this many shares, so that the clients of one node spread over more than one gateway. */
 export const CLIENT_SHARES = 256;
 /**
- * Shares that are equal modulo this number have the same hash. Gateways of earlier releases divide clients into only this
- * many shares, and must compute the same addresses during a rolling upgrade.
+ * Shares that are equal modulo this number have the same hash. Gateways of release 0.7 use this number too, and all
+ * gateways must compute the same addresses during a rolling upgrade.
  */
 export const HASHED_SHARES = 16;
 
@@ -119,14 +117,13 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
   const placeOf = placement(sorted);
   const addressOf =
     policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses({ gateways, brokerIds }, placeOf, policy);
-  const listsCoordinators = sorted.some(isGatewayThatListsCoordinators);
   for (const node of sorted) {
     const { nodeId, rack } = node;
-    if (!(listsCoordinators ? isAddressable(node) : node.roles.includes("broker"))) continue;
+    if (!node.roles.includes("broker")) continue;
     const address = addressOf(node);
     if (!address) continue;
     const endpoint = { nodeId, host: address.host, port: address.port, rack };
-    if (node.fenced && (policy.kind === "self" || node.roles.includes("broker"))) fenced.push(endpoint);
+    if (node.fenced) fenced.push(endpoint);
     else endpoints.set(nodeId, endpoint);
   }
   const all = [...endpoints.values()];
@@ -152,15 +149,7 @@ function gatewaysOf(nodes: Iterable<AdvertisedNode>, { pool = "", listener }: Ga
   return [...nodes].filter((node) => isInPool(node, pool) && node.endpoints.has(listener));
 }
 
-/**
- * Gateways of earlier releases list coordinators as brokers, and return a coordinator's groups only at its own address.
- * While one of them runs, all gateways list coordinators, since a client may combine the responses of any two.
- */
-function isGatewayThatListsCoordinators({ roles, fenced, endpoints }: AdvertisedNode): boolean {
-  return roles.includes("gateway") && !fenced && !endpoints.has(BROKERS_ONLY_MARKER);
-}
-
-/** Whether a client may have an address for the node. A client may still have a coordinator's address from before an upgrade. */
+/** Whether standalone gateways have a port for the node. Metadata lists only the ports of brokers. */
 export function isAddressable(node: Pick<AdvertisedNode, "roles" | "endpoints">): boolean {
   return node.roles.includes("broker") || (node.roles.includes("coordinator") && !isEphemeral(node));
 }
@@ -172,14 +161,9 @@ interface Place {
   readonly portOffset: number;
 }
 
-/**
- * Returns a function that looks up a node's rack and port offset. All gateways must agree on addresses, so both are ignored
- * while a gateway runs whose registration lacks `PLACEMENT_MARKER`, the endpoint name that announces support for them.
- */
+/** Returns a function that looks up a node's rack and port offset. */
 export function placement(nodes: readonly AdvertisedNode[]): (nodeId: NodeId) => Place {
-  const isOlder = ({ roles, fenced, endpoints }: AdvertisedNode) =>
-    roles.includes("gateway") && !fenced && !endpoints.has(PLACEMENT_MARKER);
-  const placed = new Map(nodes.some(isOlder) ? [] : nodes.map((node) => [node.nodeId, node]));
+  const placed = new Map(nodes.map((node) => [node.nodeId, node]));
   return (nodeId) => {
     const node = placed.get(nodeId);
     return { nodeId, rack: node?.rack ?? null, portOffset: portOffsetOf(nodeId, node?.endpoints.keys() ?? []) };

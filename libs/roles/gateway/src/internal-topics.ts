@@ -135,7 +135,7 @@ async function createHere(
   }
 }
 
-/** Kafka 4, and controllers of release 0.2, accept segments below 1 MiB only under the internal key. */
+/** Kafka 4 accepts segments below 1 MiB only under the internal key. */
 function segmentBytes(bytes: number): [string, string] {
   return [bytes < 1024 * 1024 ? "internal.segment.bytes" : "segment.bytes", String(bytes)];
 }
@@ -200,7 +200,6 @@ function createShardTopic(gateway: Gateway, name: string): Promise<number> {
  */
 function createShareStateTopic(gateway: Gateway): Promise<number> {
   const { config, image } = gateway;
-  // Until the feature is finalized, a coordinator of an older release could be given a shard.
   if (!image.features.has(SHARE_FEATURE)) return Promise.resolve(KafkaError.UNSUPPORTED_VERSION);
   const setOr = (key: NumberKey, otherwise: number) => (config.isSet(key) ? config.number(key) : otherwise);
   const replicationFactor = setOr(

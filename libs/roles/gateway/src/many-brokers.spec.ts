@@ -1,12 +1,5 @@
 import { SeededRandom } from "@moldau/base";
-import {
-  applyRecords,
-  BROKERS_ONLY_MARKER,
-  type MetadataImage,
-  PLACEMENT_MARKER,
-  portOffsetMarker,
-  record,
-} from "@moldau/metadata";
+import { applyRecords, type MetadataImage, portOffsetMarker, record } from "@moldau/metadata";
 import { ApiKey, readMetadataResponse, writeMetadataRequest, writeMetadataResponse } from "@moldau/protocol";
 import { advertise, type AdvertisedNode, CLIENT_SHARES } from "./advertise";
 import { encodedTopicsFor } from "./encoded-topics";
@@ -25,7 +18,7 @@ describe("addresses", () => {
     inControlledShutdown: false,
     endpoints: new Map(names.map((name) => [name, { host: `${rack}-${nodeId}`, port: 9092 }])),
   });
-  const gateway = (id: number, rack: string) => node(id, "gateway", rack, "L", BROKERS_ONLY_MARKER, PLACEMENT_MARKER);
+  const gateway = (id: number, rack: string) => node(id, "gateway", rack, "L");
   const broker = node(57_001, "broker", "a", portOffsetMarker(8));
   const addresses = (...nodes: AdvertisedNode[]) => {
     const ofShares = Array.from({ length: CLIENT_SHARES }, (_, share) =>
@@ -41,12 +34,6 @@ describe("addresses", () => {
   it.each(["fenced", "inControlledShutdown"])("are at all others if the rack's gateway is %s", (state) => {
     const lost = { ...gateway(1, "a"), [state]: true };
     expect(addresses(broker, lost, gateway(2, "b"), gateway(3, "c"))).toEqual(["b-2:9100", "c-3:9100"]);
-  });
-
-  it("agree with those of an earlier release while one of its gateways runs", () => {
-    const older = node(2, "gateway", "b", "L", BROKERS_ONLY_MARKER);
-    expect(addresses({ ...broker, nodeId: 5 }, gateway(1, "a"), older)).toEqual(["a-1:9097", "b-2:9097"]);
-    expect(addresses(broker, gateway(1, "a"), { ...older, fenced: true })).toEqual(["a-1:9100"]);
   });
 });
 

@@ -2,7 +2,7 @@ import { addTo, KafkaError, type KafkaErrorCode, type NodeId, type Uuid } from "
 import type { ProtocolCall } from "@moldau/client";
 import { type MirroredPartitionQuery, MirroredPartitionState } from "@moldau/contracts";
 import { MIRROR_CLIENT_ID, type MirrorAgentHost, type RoleContext } from "@moldau/host";
-import { type MetadataImage, type MirrorChange, mirrorsOf, revisionOf } from "@moldau/metadata";
+import type { MetadataImage, MirrorChange } from "@moldau/metadata";
 import { Reader, readResponseHeader, Writer, writeRequestHeader } from "@moldau/protocol";
 import { messageOf, MirrorError } from "./mirror-error";
 
@@ -45,23 +45,6 @@ export class LocalCluster {
    * @throws MirrorError if it is rejected; with a retriable code if its outcome is unknown
    */
   async change(name: string, change: MirrorChange): Promise<void> {
-    // Each release since 0.4 has added kinds of changes: revision 1 is release 0.5, and so on. An older controller must not get
-    // them.
-    const revision = revisionOf(change, mirrorsOf(this.image).get(name));
-    if (revision > 0 && (await this.synchronize(name)) < revision)
-      throw new MirrorError(
-        `This needs release 0.${4 + revision} on the controllers. Upgrade them first.`,
-        KafkaError.UNSUPPORTED_VERSION,
-      );
-    await this.#send(name, change);
-  }
-
-  /** Brings `image` up to date with an empty change. Resolves with the controller's revision of changes. */
-  synchronize(name: string): Promise<number> {
-    return this.#send(name, { kind: "stop", partitions: [] });
-  }
-
-  async #send(name: string, change: MirrorChange): Promise<number> {
     const { peers, observer } = this.context;
     const unknown = (error: unknown): never => {
       throw new MirrorError(`The controller did not respond: ${messageOf(error)}.`, KafkaError.REQUEST_TIMED_OUT);
@@ -72,7 +55,11 @@ export class LocalCluster {
     await observer.waitFor(reply.metadataOffset, CALL_MS).catch(unknown);
     if (reply.errorCode !== KafkaError.NONE)
       throw new MirrorError(reply.errorMessage, reply.errorCode as KafkaErrorCode);
-    return reply.revision ?? 0;
+  }
+
+  /** Brings `image` up to date with an empty change. */
+  synchronize(name: string): Promise<void> {
+    return this.change(name, { kind: "stop", partitions: [] });
   }
 
   /** Calls the leader of each item's partition once. The results have the order of the items. */

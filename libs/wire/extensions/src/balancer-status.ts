@@ -27,7 +27,7 @@ export interface BalancerObstacle {
   /** The number of affected partitions, and the names of the first few; none if it concerns the whole cluster. */
   partitions: number;
   examples: string[];
-  /** The problem in the catalog of `moldau explain`. Release 0.5 and earlier report none. */
+  /** The problem in the catalog of `moldau explain`. Default: `balancer-obstacle`. */
   id?: string;
 }
 

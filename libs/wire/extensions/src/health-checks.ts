@@ -54,7 +54,7 @@ export interface HealthFinding {
   message: string;
   /** The message says what to do, if anything, and the general remedy of the check does not apply. */
   isSelfContained?: boolean;
-  /** The problem in the catalog of `moldau explain`. Nodes of release 0.5 and earlier report none. */
+  /** The problem in the catalog of `moldau explain`. A check that is turned off has none. */
   id?: string;
   /** The tenant whose own problem it is. Outside that tenant, it is at most a warning. */
   tenant?: string;

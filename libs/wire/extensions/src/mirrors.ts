@@ -140,7 +140,7 @@ export interface MirrorNote {
   isPending?: boolean;
   /** The source has no topic that the mirror selects. */
   isEmpty?: boolean;
-  /** The problem in the catalog of `moldau explain`. An `info` has none, nor has a note of release 0.5 or earlier. */
+  /** The problem in the catalog of `moldau explain`. An `info` has none, nor has a note that release 0.5 or earlier stored. */
   id?: string;
 }
 

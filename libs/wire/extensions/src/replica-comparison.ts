@@ -68,6 +68,6 @@ export interface ReplicaComparison {
   /** The number of further partitions that did not fit into the response. */
   omitted: number;
   setAside: (SetAsideRecords & { topic: string; partition: number; brokerId: number })[];
-  /** The losses that have not been acknowledged. Absent in releases before 0.6. */
-  losses?: RecordLoss[];
+  /** The losses that have not been acknowledged. */
+  losses: RecordLoss[];
 }

@@ -1,5 +1,5 @@
-// Which topics hold the state of a streams application or a query. Workloads declare that. For Java applications and
-// earlier releases, which do not, it is guessed from the conventions of Kafka Streams, and only in this file.
+// Which topics hold the state of a streams application or a query. Workloads declare that. For Java applications,
+// which do not, it is guessed from the conventions of Kafka Streams, and only in this file.
 import { addTo } from "@moldau/base";
 import type { WorkloadRecord } from "./workloads";
 

@@ -1,5 +1,5 @@
-// Kafka stores any 64-bit offset that a client commits, such as Long.MAX_VALUE. Coordinators of earlier releases cannot load a
-// record with such an offset, so the record has the nearest safe integer, and the exact value in a tagged field (KIP-482).
+// Kafka stores any 64-bit offset that a client commits, such as Long.MAX_VALUE. The codec of the offsets topic
+// holds offsets as numbers, so the record has the nearest safe integer, and the exact value in a tagged field (KIP-482).
 import { nearestSafeInteger } from "@moldau/base";
 import { Reader, type TaggedField, Writer } from "@moldau/protocol";
 import type { CommittedOffset } from "../group-record";

@@ -20,7 +20,7 @@ const heldHere = new Map<string, { users: Set<string>; taken: Promise<Release> }
 /**
  * Keeps other processes out of a directory. The kernel holds a lock on Kafka's lock file, `.lock`, of the kind that Kafka uses:
  * it ends with the process, applies to every container of the machine and every client of an NFS 4 server, and excludes Apache
- * Kafka. The file's text also names the process. That is for people, for earlier releases, and for systems without such locks
+ * Kafka. The file's text also names the process. That is for people, and for systems without such locks
  * (macOS, Windows, no koffi). If no kernel lock is held, that text decides:
  * - Its process had a kernel lock: the lock is taken. On FUSE, virtiofs, 9p and NFS with `nolock`, it must have run on this machine.
  * - Its process runs here (same pid and start time): the call is rejected.
@@ -28,7 +28,6 @@ const heldHere = new Map<string, { users: Set<string>; taken: Promise<Release> }
  * - It has another host name, on a local disk of macOS or Windows: the pid decides, as above.
  * - Its process belongs to another host or container: the call is rejected. An operator has to check, and to remove `.lock`.
  *
- * Two machines with the same host name cannot be told apart by the text of releases before this lock.
  * @throws DirectoryInUseError if another process holds the lock, or may hold it
  */
 export async function lockDirectory(directory: string, user = "logs"): Promise<HeldLock> {

@@ -17,7 +17,7 @@ export interface Preface {
   readonly number: number;
 }
 
-/** Lanes are numbered from 1, so a release without replication streams closes the connection of one. */
+/** This number marks a replication stream, because lanes are numbered from 1. */
 const STREAM_NUMBER = 0;
 
 /** The preface of a replication stream has the follower's node id in place of a ticket. */

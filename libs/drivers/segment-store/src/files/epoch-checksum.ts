@@ -1,5 +1,5 @@
 // Kafka's format of `leader-epoch-checkpoint` has no room for a checksum, so the name of an empty file beside it holds one. A name
-// needs no sync of its own, and a start finds it without a read. Kafka and older releases ignore that file.
+// needs no sync of its own, and a start finds it without a read. Kafka ignores that file.
 import { join } from "node:path";
 import { type DirectoryEntry, type Disk, replaceFile } from "@moldau/disk";
 import { checksumOf } from "../damage/inventory-file";

@@ -11,9 +11,9 @@ const ACCEPT_KEY = "moldau.broker.accept.older.metadata";
 /** A burst of metadata changes shares one write. */
 const WRITE_DELAY_MS = 200;
 
-/** The content of the file. A file from release 0.5 has no `topicIds`, and so proves no deletion. */
+/** The content of the file. */
 interface StoredPosition extends MetadataPosition {
-  /** The topics that existed at that position. */
+  /** The topics that existed at that position. Absent if the image had moved on at the write; the file then proves no deletion. */
   topicIds?: Uuid[] | undefined;
 }
 

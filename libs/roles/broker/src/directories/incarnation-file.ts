@@ -10,7 +10,7 @@ const INCARNATION_FILE = ".moldau_incarnation";
 
 /** Which incarnations of the broker wrote to a directory, and whether their writes survive a power failure. */
 interface IncarnationFile {
-  /** The version is 1 if `lostLogs` is set, so that earlier releases distrust the whole directory. */
+  /** The version is 1 if `lostLogs` is set. */
   version: 0 | 1;
   lostLogs?: LostLogs | undefined;
   /** Epoch of the last incarnation that learned its epoch; -1 if records before it may be lost. */
@@ -96,8 +96,7 @@ export async function survivingIncarnations(
   return {
     brokerEpoch: file.brokerEpoch,
     incarnationIds: file.incarnationIds.slice(-INCARNATIONS_KEPT),
-    // A file from release 0.5 has no `committedEnds`.
-    lostLogs: file.lostLogs && Object.assign({ committedEnds: [] }, file.lostLogs),
+    lostLogs: file.lostLogs,
   };
 }
 
@@ -107,6 +106,8 @@ function parse(text: string): IncarnationFile | undefined {
     if (value === null || value.version !== (value.lostLogs ? 1 : 0)) return undefined;
     if (typeof value.bootId !== "string" || typeof value.synced !== "boolean") return undefined;
     if (!Number.isSafeInteger(value.brokerEpoch) || !Array.isArray(value.incarnationIds)) return undefined;
+    // The files that release 0.5 wrote have no `committedEnds`.
+    if (value.lostLogs) value.lostLogs.committedEnds ??= [];
     return value as IncarnationFile;
   } catch {
     return undefined;

@@ -31,7 +31,7 @@ export class TracedAppends {
     this.#appends = this.#appends.filter(({ waits }) => waits.size > 0);
   }
 
-  /** Returns the trace contexts for a follower that gets these records, separated by commas. Earlier releases read only the first. */
+  /** Returns the trace contexts for a follower that gets these records, separated by commas. */
   contextFor(followerId: NodeId, fromOffset: number, endOffset: number): string {
     if (this.#appends.length === 0) return "";
     const sent = this.#appends.filter((append) => append.baseOffset >= fromOffset && append.endOffset <= endOffset);

@@ -1,7 +1,7 @@
 import type { NodeId } from "@moldau/base";
 import type { InspectLogReply } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
-import { type CallContext, isUnknownMethod } from "@moldau/rpc";
+import type { CallContext } from "@moldau/rpc";
 import type { PartitionLog } from "@moldau/segment-store";
 
 const CALL_TIMEOUT_MS = 5_000;
@@ -22,12 +22,12 @@ export async function inspectPeer(
   context: RoleContext<"broker">,
   { topicId, partition }: PartitionLog,
   { peerId, checkId = "", signal }: { peerId: NodeId; checkId?: string; signal?: AbortSignal },
-): Promise<InspectLogReply | "no-response" | "earlier-release"> {
+): Promise<InspectLogReply | "no-response"> {
   if (!isRunning(context, peerId)) return "no-response";
   try {
     const request = { brokerId: context.nodeId, topicId: topicId!, partition, checkId };
     return await context.peers.broker(peerId).inspectLog(request, callOf(context, signal));
-  } catch (error) {
-    return isUnknownMethod(error) ? "earlier-release" : "no-response";
+  } catch {
+    return "no-response";
   }
 }

@@ -27,9 +27,7 @@ export async function awaitIntactReplica(
     for (const peerId of image.isr) {
       const reply = await inspectPeer(context, log, { peerId, checkId, signal });
       if (reply === "no-response") continue;
-      // A broker whose release lacks the InspectLog call cannot verify its log, so it is trusted.
-      if (reply === "earlier-release" || (reply.isChecked && !reply.isDamaged))
-        return !current()?.replicas.includes(nodeId);
+      if (reply.isChecked && !reply.isDamaged) return !current()?.replicas.includes(nodeId);
       // One check at a time is enough.
       if (!reply.isDamaged) break;
       if (!isReported)

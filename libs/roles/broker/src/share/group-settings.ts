@@ -10,27 +10,22 @@ import { listOffset } from "../requests/list-offsets";
  * coordinator's limit.
  */
 const UNFINISHED_MAX = 2_000_000;
-/** A share coordinator that returns no pages stores at most 32,000 ranges. */
-const UNPAGED_UNFINISHED_MAX = 10_000;
 
 /** Kafka's special timestamps for ListOffsets. */
 const LATEST = -1;
 const EARLIEST = -2;
 
-/**
- * Translates a share group's configuration into the settings of its partitions. `isPaged` says whether the share coordinator
- * returns a large state in pages; one of an earlier release does not.
- */
-export function settingsOf(config: ShareGroupConfig, { isPaged }: { isPaged: boolean }): ShareSettings {
+/** Translates a share group's configuration into the settings of its partitions. */
+export function settingsOf(config: ShareGroupConfig): ShareSettings {
   return {
     lockDurationMs: config.recordLockDurationMs,
     deliveryCountLimit: config.deliveryCountLimit,
     maxRecordLocks: config.partitionMaxRecordLocks,
-    unfinishedMax: isPaged ? UNFINISHED_MAX : UNPAGED_UNFINISHED_MAX,
+    unfinishedMax: UNFINISHED_MAX,
     isPaused: config.isPaused,
     allowsRenewal: config.renewAcknowledgeEnable,
     // Kafka writes dead letters only from `share.version` 2 on. Here they do not depend on that level, because a lower one
-    // would drop records, and every release with share groups can read their state.
+    // would drop records.
     hasDeadLetters: config.deadLetters !== undefined,
     retryBackoffMs: config.retryBackoff?.initialMs ?? 0,
     retryBackoffFactor: config.retryBackoff?.factor ?? 1,

@@ -60,7 +60,6 @@ export class LedSharePartition implements RecordSource {
   #deadLetters: DeadLetterWriter | undefined;
   #loading: Promise<void> | undefined;
   #isReading = false;
-  #coordinator = { isPaged: true };
   #awaitsLease = false;
   #logWait: ReadWait | undefined;
   #timer: { dueMs: number; timer: WheelTimer } | undefined;
@@ -195,10 +194,6 @@ export class LedSharePartition implements RecordSource {
       const stored = await this.#readState(isCheck ? Number.MAX_SAFE_INTEGER : 0);
       if (this.#closedBy !== undefined) return;
       if (stored === undefined) continue;
-      if (stored.isPage !== this.#coordinator.isPaged) {
-        this.#coordinator = { isPaged: stored.isPage! };
-        this.records?.configure(settingsOf(this.#config, this.#coordinator));
-      }
       if (stored.stateEpoch === this.#state?.stateEpoch) return;
       this.#dropState(wasReset);
       if (isCheck) return this.#load();
@@ -208,7 +203,7 @@ export class LedSharePartition implements RecordSource {
       this.#followConfig();
       const startOffset = isNew ? await initialOffset(host.core, this.hosted, this.#config) : stored.startOffset;
       if (startOffset === undefined || !this.checkLeader()) continue;
-      const settings = settingsOf(this.#config, this.#coordinator);
+      const settings = settingsOf(this.#config);
       const records = new SharePartition({ startOffset, batches: stored.stateBatches! }, settings, nowOf(host));
       if (stored.hasMore === true && !(await this.#restoreRest(records, stored.stateEpoch!))) continue;
       if (isNew) records.requestWrite();
@@ -280,7 +275,7 @@ export class LedSharePartition implements RecordSource {
     this.#config = config;
     this.#pages.clear();
     this.#logWait?.end();
-    this.records?.configure(settingsOf(config, this.#coordinator));
+    this.records?.configure(settingsOf(config));
   }
 
   #followLogStart(records: SharePartition): void {

@@ -45,8 +45,6 @@ export interface ReadOutcome extends Outcome {
   readonly stateEpoch?: number;
   readonly startOffset?: number;
   readonly stateBatches?: readonly StateBatch[];
-  /** False if the share coordinator's release does not support pages, so that it has returned all ranges at once. */
-  readonly isPage?: boolean;
   readonly hasMore?: boolean;
 }
 

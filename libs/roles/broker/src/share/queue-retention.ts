@@ -23,7 +23,7 @@ const POLL_MS = 20;
 const declared = new WeakMap<MetadataImage, ReturnType<typeof workloadsOf>>();
 
 /**
- * Returns the groups of the queues that read this topic. A queue from a release without workload records is not declared, so
+ * Returns the groups of the queues that read this topic. A queue works without its workload record, so
  * a group with the name of its topic also counts.
  */
 export function queuesOf({ observer: { image }, config }: RoleContext<"broker">, topic: string): string[] {

@@ -76,8 +76,7 @@ export class WaitingFetch {
     private readonly call: CallContext,
   ) {
     this.holder = request.holder;
-    // A gateway of an earlier release does not name the member.
-    this.member = request.memberId || request.holder;
+    this.member = request.memberId;
     this.arrivedMs = host.core.clock.monotonicMs();
     this.#maxBytes = Math.min(request.maxBytes, host.core.responseMemory.share());
     this.#isOverdue = request.maxWaitMs <= 0;

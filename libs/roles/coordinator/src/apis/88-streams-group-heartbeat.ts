@@ -3,16 +3,14 @@
  * topology. Missing internal topics are returned to the gateway, which creates them.
  */
 import { KafkaError, type KafkaErrorCode, topicNameProblem } from "@moldau/base";
-import { withCreationFailures } from "@moldau/extensions";
-import { shortenText, topicsOfTopology } from "@moldau/groups";
+import { type InternalTopic, shortenText, topicsOfTopology } from "@moldau/groups";
 import { isInternalTopic } from "@moldau/metadata";
 import {
+  type CreateTopicsRequest,
   readStreamsGroupHeartbeatRequest,
-  receiveCall,
   responseTag,
   writeStreamsGroupHeartbeatResponse,
 } from "@moldau/protocol";
-import { creatableTopicOf, createTopicsForEarlierGateway } from "../groups/create-streams-topics";
 import {
   type ApiHandler,
   callerOf,
@@ -48,18 +46,25 @@ export const streamsGroupHeartbeat: ApiHandler = async (call, context, signal) =
   const answer = await context.shards.ask(body.groupId, "streamsHeartbeat", { caller: callerOf(call), body }, signal);
   if ("refused" in answer) return reject(answer.refused, answer.message);
   const { missingTopics = [], ...response } = answer.reply;
-  const wanted = missingTopics.map(creatableTopicOf);
-  // A gateway that creates the missing topics itself says so with this tag. For a gateway of an earlier release, which does
-  // not, the coordinator creates them.
-  if (wanted.length > 0 && receiveCall("missingTopics", body.unknownTags)?.request)
-    return encode(call, writeStreamsGroupHeartbeatResponse, {
-      unknownTags: [responseTag("missingTopics", wanted)],
-      ...response,
-    });
-  const results = wanted.length === 0 ? [] : await createTopicsForEarlierGateway(call, context, wanted);
-  const status = withCreationFailures(response.status, results);
-  return encode(call, writeStreamsGroupHeartbeatResponse, { ...response, status });
+  const unknownTags =
+    missingTopics.length === 0 ? [] : [responseTag("missingTopics", missingTopics.map(creatableTopicOf))];
+  return encode(call, writeStreamsGroupHeartbeatResponse, { unknownTags, ...response });
 };
+
+function creatableTopicOf({
+  name,
+  partitions,
+  replicationFactor,
+  topicConfigs,
+}: InternalTopic): CreateTopicsRequest["topics"][number] {
+  return {
+    name,
+    numPartitions: partitions,
+    replicationFactor: replicationFactor === 0 ? -1 : replicationFactor,
+    assignments: [],
+    configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
+  };
+}
 
 function topicsProblem(topics: readonly string[]): string | undefined {
   const internal = topics.filter(isInternalTopic);

@@ -88,7 +88,7 @@ async function askLeader(
     if (!(error instanceof PeerUnavailable)) throw error;
     return {
       errorCode: KafkaError.LEADER_NOT_AVAILABLE,
-      errorMessage: `Broker ${leader} does not respond, or is not upgraded yet.`,
+      errorMessage: `Broker ${leader} does not respond.`,
     };
   }
 }

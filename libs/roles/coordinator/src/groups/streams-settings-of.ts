@@ -2,7 +2,7 @@ import { type Config, type ConfigValues, type GroupKey, splitList } from "@molda
 import type { StreamsSettings } from "@moldau/groups";
 import { type MetadataImage, STREAMS_FEATURE } from "@moldau/metadata";
 
-/** Until the feature is finalized, a shard may move to a coordinator of a release that ignores the records of streams groups. */
+/** As in Kafka, streams groups need both their feature and their rebalance protocol (KIP-1071). */
 export function whyNoStreamsGroups({ features }: MetadataImage, config: Config): string | undefined {
   if ((features.get(STREAMS_FEATURE) ?? 0) === 0) {
     return `Streams groups need the feature ${STREAMS_FEATURE} at level 1. Run moldau cluster finalize.`;

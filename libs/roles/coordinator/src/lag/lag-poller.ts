@@ -164,7 +164,7 @@ export class LagPoller {
       for (const { topicId, partition, errorCode, offset, timestamp: writtenMs } of reply.partitions) {
         if (errorCode !== KafkaError.NONE || offset < 0) continue;
         if (partitions[0]!.writtenOffset !== undefined) {
-          // A broker whose release does not know `writtenOffset` returns the end offset without a time, which is ignored.
+          // The time is -1 if the leader does not know it.
           if (writtenMs >= 0) this.tracker.written({ topicId, partition }, offset, writtenMs);
         } else if (timestamp === EARLIEST) this.tracker.started({ topicId, partition }, offset);
         else if (markersMax) this.tracker.endsWithMarkers({ topicId, partition }, offset);

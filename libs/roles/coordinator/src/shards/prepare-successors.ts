@@ -5,7 +5,7 @@ import { shardMoves } from "@moldau/metadata";
 
 /**
  * Asks the nodes that will get this one's shards to read their logs now, while this one still serves them. Waits for them at most
- * `withinMs`. A node that fails, or is of a release without this call, loads the shards after they have moved.
+ * `withinMs`. A node that fails loads the shards after they have moved.
  */
 export async function prepareSuccessors(
   {

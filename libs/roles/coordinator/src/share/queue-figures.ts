@@ -16,14 +16,6 @@ export function lagOf({ waiting, running, delayed, deadLettersPending }: QueueFi
 }
 
 /**
- * Returns how long the oldest waiting record has been due. A leader of an earlier release does not report that, so the age
- * of its oldest record is used instead.
- */
-export function waitedMsOf({ waitedMs, waiting, oldestTimestampMs }: QueueFigures, nowMs: number): number {
-  return waitedMs ?? (waiting === 0 || oldestTimestampMs < 0 ? 0 : Math.max(0, nowMs - oldestTimestampMs));
-}
-
-/**
  * Asks the partitions' leaders, and returns their figures in order. A partition has none if its leader does not
  * respond, or if the group has no start offset for it yet.
  */

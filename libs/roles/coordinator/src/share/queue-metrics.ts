@@ -3,7 +3,7 @@ import type { GroupState } from "@moldau/groups";
 import type { GaugeReading, Metrics } from "@moldau/telemetry";
 import { forEachLimited } from "@moldau/timers";
 import type { ShardsBase } from "../shards/owned-shards";
-import { lagOf, type QueueFigures, queueFigures, waitedMsOf } from "./queue-figures";
+import { lagOf, type QueueFigures, queueFigures } from "./queue-figures";
 import { partitionsOf } from "./share-groups";
 
 export interface QueueMetricsContext extends ShardsBase {
@@ -45,7 +45,7 @@ export class QueueMetrics {
     gauge(
       "moldau_share_group_waiting_age_seconds",
       "How long the oldest waiting job has been due; 0 if no job waits.",
-      (figures) => waitedMsOf(figures, context.nowMs()) / 1000,
+      ({ waitedMs = 0 }) => waitedMs / 1000,
     );
     gauge(
       "moldau_share_group_retention_used_ratio",

@@ -184,7 +184,6 @@ function respond(
   items: readonly ShareItem[],
   { wantsExtensions }: ShareFetchRequest,
 ): ResponseFrame {
-  const hasExtensions = wantsExtensions && session.hasExtensions;
   let recordBytes = 0;
   const topics = responseTopics(call, gateway, items, ({ topicId, partition, result }, currentLeader) => {
     if (result.sampled !== undefined) {
@@ -206,8 +205,8 @@ function respond(
   return encodeResponse(call, writeShareFetchResponse, {
     throttleTimeMs: gateway.quotas.countShareFetch(call, recordBytes),
     acquisitionLockTimeoutMs: lockDurationMs(gateway, session),
-    hasExtensions,
-    ordersByKey: hasExtensions && shareGroupConfigOf(gateway.image, gateway.config, session.id.groupId).orderByKey,
+    hasExtensions: wantsExtensions,
+    ordersByKey: wantsExtensions && shareGroupConfigOf(gateway.image, gateway.config, session.id.groupId).orderByKey,
     ...topics,
   });
 }

@@ -41,8 +41,6 @@ export async function checkService(
     return { response: { mirrors: [] } };
   if (request.asksStandbys === true && needsQuestion(gateway.image, topic.id)) {
     const failure = await send(gateway, { kind: "ask-standbys", topicId: topic.id });
-    // Controllers that were rolled back keep the standbys, but no longer update them.
-    if (failure?.errorCode === KafkaError.UNSUPPORTED_VERSION) return { response: { mirrors: [] } };
     if (failure) return failure;
   }
   const { image } = gateway.context.observer;
@@ -107,11 +105,6 @@ async function send(
         { traceparent: "", deadlineMs: CALL_MS, callerNodeId: nodeId },
       );
     if (errorCode === KafkaError.NOT_CONTROLLER) return noResponse;
-    if (errorCode === KafkaError.RESOURCE_NOT_FOUND)
-      return {
-        errorCode: KafkaError.UNSUPPORTED_VERSION,
-        errorMessage: "This needs release 0.6 on the controllers. Upgrade them first.",
-      };
     if (errorCode !== KafkaError.NONE) return { errorCode: errorCode as KafkaErrorCode, errorMessage };
     await observer.waitFor(metadataOffset, CALL_MS);
     return undefined;

@@ -186,7 +186,7 @@ export class PoolMember {
       if (keepsClients || ++this.#failures !== FAILURES_BEFORE_WARNING) return;
       telemetry.log.warn(
         { reason: (error as Error).message },
-        "clients are not balanced among the gateways: check that the controllers are running and upgraded",
+        "clients are not balanced among the gateways: check that the controllers are running",
       );
     }
   }

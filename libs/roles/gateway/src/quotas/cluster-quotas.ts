@@ -90,7 +90,7 @@ export class ClusterQuotas {
     this.context.telemetry.log.warn(
       { reason },
       "this gateway keeps its shares of cluster-wide quotas, because no controller divides them: " +
-        "check that the quorum has a leader, and that the controllers are upgraded",
+        "check that the quorum has a leader",
     );
   }
 }

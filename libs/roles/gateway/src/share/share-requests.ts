@@ -215,7 +215,7 @@ export async function askBroker(
   const hop = openHop(call, gateway, "broker call", brokerId);
   session.requestsInProgress++;
   try {
-    const { partitions, hasExtensions } = await context.peers.broker(brokerId).share(request, {
+    const { partitions } = await context.peers.broker(brokerId).share(request, {
       traceparent: (hop ?? call.span)?.traceparent ?? "",
       deadlineMs: DEADLINE_MS,
       callerNodeId: context.nodeId,
@@ -224,7 +224,6 @@ export async function askBroker(
     hop?.end();
     const received = gateway.rackTraffic.with(brokerId).fetch;
     for (const { records } of partitions) for (const { length } of records) received.value += length;
-    session.hasExtensions = hasExtensions;
     const heldUntilMs = clock.monotonicMs() + lockDurationMs(gateway, session);
     items.forEach((item, i) => {
       takeResult(item, partitions[i]!);

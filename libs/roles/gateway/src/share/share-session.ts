@@ -23,8 +23,6 @@ export class ShareSession {
   readonly partitions = new Map<string, SessionPartition>();
   requestsInProgress = 0;
   hasEnded = false;
-  /** The broker's last response has shown that it knows the fields for job workers. */
-  hasExtensions = false;
   /** When the session has noticed that its connection is to be closed. Unit: monotonic ms. */
   leavingSinceMs: number | undefined;
   /** The latest time at which the locks expire, for each partition with acquired records. Unit: monotonic ms. */

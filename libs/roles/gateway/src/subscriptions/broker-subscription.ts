@@ -29,17 +29,6 @@ class WaitingCall extends Lent implements CallContext {
 }
 
 /**
- * What the broker does for the subscription.
- *
- * - `unknown`: it has not responded yet.
- * - `shared-reads`: it reports every change of the partitions, so their batches stay valid, and the gateway reads what it lacks.
- * - `new-records`: it sends small amounts of new records, at one isolation level. If it is older than 0.7, it does not report
- *   compaction and repairs, so the records are served only briefly.
- * - `nothing`: it is older than 0.6, and cannot tell how recent its updates are.
- */
-export type Support = "unknown" | "shared-reads" | "new-records" | "nothing";
-
-/**
  * The gateway's end of `Broker.Subscribe`, which keeps the gateway's cache of a broker's partitions valid. The gateway keeps
  * several calls waiting, and the broker returns one of them for each *update*: new offsets, and the new records of the
  * partitions that the gateway *follows*. Each fetch gets a *mark*, an increasing number. The broker returns the latest mark
@@ -49,7 +38,6 @@ export type Support = "unknown" | "shared-reads" | "new-records" | "nothing";
  */
 export class BrokerSubscription {
   hasEnded = false;
-  support: Support;
   /** The known partitions are recent enough for the fetches up to this mark; see `FetchMarks`. */
   confirmedMark = -1;
   readonly announcements = new MarkAnnouncements();
@@ -72,15 +60,7 @@ export class BrokerSubscription {
   #lastHandle = 0;
   #idleSweeps = 0;
 
-  constructor(readonly options: SubscriptionOptions) {
-    this.support = options.sharesReads ? "unknown" : "new-records";
-  }
-
-  /** Whether a consumer with this isolation level can use it, or its successor if it has ended. */
-  mayServe(isolationLevel: number): boolean {
-    if (this.support === "nothing") return false;
-    return this.support === "shared-reads" || isolationLevel === this.options.isolationLevel;
-  }
+  constructor(readonly options: SubscriptionOptions) {}
 
   partitionOf(topicId: string, partition: number): CachedPartition | undefined {
     return this.#partitions.get(topicId)?.get(partition);
@@ -140,7 +120,7 @@ export class BrokerSubscription {
   sweep(): void {
     let hasBatches = false;
     for (const partition of this.#byHandle.values()) {
-      const isKept = this.support === "shared-reads" && !partition.ranges.isEmpty;
+      const isKept = this.options.sharesReads && !partition.ranges.isEmpty;
       hasBatches ||= isKept;
       if (partition.isWanted || partition.readers.size > 0 || isKept) {
         this.#report(partition);
@@ -257,16 +237,12 @@ export class BrokerSubscription {
     if (this.#calls.length <= CALLS_MIN && !this.hasEnded) this.#refill();
   }
 
-  #apply({ updates, fetchMark, sharesReads }: SubscribeReply): void {
-    if (this.support === "nothing") return;
-    if (fetchMark === undefined) {
-      if (updates.length === 0) return;
-      this.support = "nothing";
-      return this.end();
-    }
+  #apply({ updates, fetchMark }: SubscribeReply): void {
+    // The broker has returned a surplus call, or the subscription has ended.
+    if (fetchMark === undefined) return;
     // A higher mark is from an earlier process of this node.
     if (fetchMark > this.options.marks.latest) return this.end();
-    this.support = sharesReads ? "shared-reads" : "new-records";
+    const { sharesReads } = this.options;
     this.confirmedMark = fetchMark;
     const nowMs = this.options.clock.monotonicMs();
     const readers = this.#unconfirmed;
@@ -279,7 +255,7 @@ export class BrokerSubscription {
       if (result === undefined) this.#remove(partition);
       else {
         const isStable = sharesReads ? result.isStable === true : this.options.isolationLevel === 1;
-        partition.update(result, { isStable, isLasting: sharesReads === true, nowMs });
+        partition.update(result, { isStable, isLasting: sharesReads, nowMs });
       }
       for (const reader of partition.readers) readers.add(reader);
     }

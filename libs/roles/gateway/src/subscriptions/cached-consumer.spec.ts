@@ -132,34 +132,23 @@ describe("the age of a response", () => {
   });
 });
 
-describe("an older broker", () => {
-  it("of release 0.6 gets no shared reads, and its records are served only briefly", async () => {
-    using broker = new SubscribedBroker();
-    broker.sharesReads = false;
+describe("a broker in the same process", () => {
+  it("gets no shared reads, and its records are served only briefly", async () => {
+    using broker = new SubscribedBroker({ sharesReads: false });
     const early = broker.fetch(0);
     await broker.update(1, { records: [batchAt(0)] });
     broker.nowMs = BRIEF_MS + 1;
     const late = broker.fetch(0);
     await broker.update(1);
     expect([early.outcome, late.outcome, broker.reads]).toEqual(["ready", "uncached", []]);
-    expect([0, 1].map((level) => broker.subscription.mayServe(level))).toEqual([true, false]);
   });
 
-  it("of release 0.6 has its records kept only briefly, even if consumers share them", async () => {
-    using broker = new SubscribedBroker();
-    broker.sharesReads = false;
+  it("has its records kept only briefly, even if consumers share them", async () => {
+    using broker = new SubscribedBroker({ sharesReads: false });
     broker.subscription.partitionOf("t", 0)!.expectSharing("seen", 0);
     await broker.update(1, { records: [batchAt(0)] });
     broker.nowMs = BRIEF_MS + 1;
     broker.memory.sweep();
     expect(broker.memory.usedBytes).toBe(0);
-  });
-
-  it("that sends no marks ends the subscription", async () => {
-    using broker = new SubscribedBroker();
-    const fetch = broker.fetch(0);
-    broker.calls[0]!.resolve({ updates: [{ handle: 1 }], hasEnded: false });
-    await broker.update(1, { call: 1 });
-    expect([broker.subscription.mayServe(0), fetch.outcome]).toEqual([false, "lost"]);
   });
 });

@@ -279,8 +279,8 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
     { gaps, sizeBytes }: Survey,
     { isEnough, isLate }: { isEnough: boolean; isLate: boolean },
   ): "nothing" | "pending" | "impossible" {
-    const { support, options } = this.terms.subscription;
-    if (support !== "shared-reads") return "impossible";
+    const { options } = this.terms.subscription;
+    if (!options.sharesReads) return "impossible";
     const nowMs = options.clock.monotonicMs();
     if (gaps.some(({ partition }) => partition.lacksMemory(nowMs))) return "impossible";
     const isWorthIt = ({ partition, fetchOffset }: Gap) =>
@@ -322,8 +322,7 @@ export class CachedConsumer implements PartitionReader, ReadWaiter {
       atLeastOne,
       blocks,
       isCommitted: isolation === "committed",
-      notBeforeMs:
-        subscription.support === "shared-reads" ? -Infinity : subscription.options.clock.monotonicMs() - BRIEF_MS,
+      notBeforeMs: subscription.options.sharesReads ? -Infinity : subscription.options.clock.monotonicMs() - BRIEF_MS,
     });
     if (selection.stop === "end") subscription.follow(partition, isolation);
     return selection;

@@ -9,7 +9,11 @@ export interface SubscriptionOptions {
   /** The isolation level of the first consumer. It is the only one that a broker serves unless it shares reads. */
   readonly isolationLevel: number;
   readonly rackId: string;
-  /** False for a broker in the same process, whose reads cost no more than those of the cache. */
+  /**
+   * True: the broker reports every change of the partitions, so their batches stay valid, and the gateway reads what it lacks.
+   * False for a broker in the same process, whose reads cost no more than those of the cache. That broker sends only small
+   * amounts of new records, which are served briefly.
+   */
   readonly sharesReads: boolean;
   readonly callerNodeId: NodeId;
   readonly broker: () => ServiceFor<typeof BrokerDefinition, "gateway">;

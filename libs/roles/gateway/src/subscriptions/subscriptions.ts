@@ -115,9 +115,8 @@ export class Subscriptions {
     const target = this.#targetOf(fetch);
     if (target === undefined) return undefined;
     const known = this.#subscriptionFor(target);
-    const isShared = this.#mayShare(target, known) && this.#notePositions(fetch, known);
+    const isShared = this.#sharesReads(target) && this.#notePositions(fetch, known);
     const keepsUp = (client.smallReads ?? 0) >= SMALL_READS;
-    if (known?.mayServe(target.isolationLevel) === false) return undefined;
     if (!isShared && !keepsUp) return undefined;
     const subscription = known?.hasEnded === false ? known : this.#subscribe(target);
     for (const read of reads) {
@@ -168,7 +167,7 @@ export class Subscriptions {
     const target = this.#targetOf(fetch);
     if (target === undefined || !this.#keepsUnshared(call, target)) return;
     const subscription = this.#subscriptionFor(target);
-    if (subscription?.support !== "shared-reads") return;
+    if (!subscription?.options.sharesReads) return;
     const kept = new Map<PartitionRead, CachedPartition>();
     for (const read of reads) {
       const partition = subscription.partitionOf(read.topicId, read.wanted.partition);
@@ -202,7 +201,7 @@ export class Subscriptions {
     // A pause does not end a subscription that records keep alive, but does not begin one either.
     if (!isSmall || (sizeBytes === 0 && known?.hasEnded !== false)) client.smallReads = 0;
     else client.smallReads = (client.smallReads ?? 0) + (sizeBytes > 0 ? 1 : 0);
-    if (sizeBytes === 0 || !this.#mayShare(target, known)) return;
+    if (sizeBytes === 0 || !this.#sharesReads(target)) return;
     this.#noteResponses(client, reads);
     if (sizeBytes <= SMALL_READ_BYTES || !this.#keepsUnshared(call, target)) return;
     const subscription = known?.hasEnded === false ? known : this.#subscribe(target);
@@ -243,15 +242,17 @@ export class Subscriptions {
     return { nodeId, isolationLevel: request.isolationLevel, rackId: subscribedRack(consumer, image) };
   }
 
-  /** A broker that shares reads serves both isolation levels with one subscription. */
-  #subscriptionFor({ nodeId, isolationLevel, rackId }: Target): BrokerSubscription | undefined {
-    const other = this.#subscriptions.get(keyOf({ nodeId, isolationLevel: 1 - isolationLevel, rackId }));
-    if (other?.hasEnded === false && (other.support === "shared-reads" || other.support === "unknown")) return other;
-    return this.#subscriptions.get(keyOf({ nodeId, isolationLevel, rackId }));
+  #subscriptionFor(target: Target): BrokerSubscription | undefined {
+    return this.#subscriptions.get(this.#keyOf(target));
   }
 
-  #mayShare({ nodeId }: Target, known: BrokerSubscription | undefined): boolean {
-    return nodeId !== this.context.nodeId && known?.support !== "new-records" && known?.support !== "nothing";
+  /** A broker that shares reads serves both isolation levels with one subscription. */
+  #keyOf(target: Target): string {
+    return `${target.nodeId} ${this.#sharesReads(target) ? "both" : target.isolationLevel} ${target.rackId}`;
+  }
+
+  #sharesReads({ nodeId }: Target): boolean {
+    return nodeId !== this.context.nodeId;
   }
 
   /** Only with TLS do unshared batches pass through this process's memory. */
@@ -297,7 +298,7 @@ export class Subscriptions {
       subscriptionId: Math.floor(this.random() * Number.MAX_SAFE_INTEGER),
       isolationLevel,
       rackId,
-      sharesReads: nodeId !== callerNodeId,
+      sharesReads: this.#sharesReads(target),
       callerNodeId,
       broker: () => peers.broker(nodeId),
       clock,
@@ -305,7 +306,7 @@ export class Subscriptions {
       marks: this.#marks,
       onReceived: (sizeBytes) => void (traffic.value += sizeBytes),
     });
-    this.#subscriptions.set(keyOf(target), subscription);
+    this.#subscriptions.set(this.#keyOf(target), subscription);
     this.#startSweeping();
     return subscription;
   }
@@ -334,10 +335,6 @@ export class Subscriptions {
 function limitOf(configuredBytes: number): number {
   if (configuredBytes >= 0) return configuredBytes;
   return Math.min(MEMORY_BYTES_MAX, Math.floor(processMemoryBytes() / MEMORY_PART));
-}
-
-function keyOf({ nodeId, isolationLevel, rackId }: Target): string {
-  return `${nodeId} ${isolationLevel} ${rackId}`;
 }
 
 function leaderEpochOf({ topicId, wanted }: PartitionRead, image: MetadataImage): number {

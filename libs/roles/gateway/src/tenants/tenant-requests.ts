@@ -3,12 +3,9 @@ import { KafkaError } from "@moldau/base";
 import {
   isOfferChange,
   type OfferChange,
-  TENANT_LIMIT_OPTIONS,
-  TENANT_LIMITS,
   type TenantChange,
   type TenantDescription,
   type TenantImpact,
-  type TenantLimit,
   type TenantRequest,
 } from "@moldau/extensions";
 import { auditedNames } from "@moldau/host";
@@ -57,11 +54,6 @@ export async function handleTenantRequest(call: Call, gateway: Gateway, request:
   if (!request.validateOnly) {
     const { action, name, ...details } = request;
     audit(call, gateway, `${action} ${name} ${JSON.stringify(details)}`);
-    const ignored = ignoredSettings(gateway, request);
-    if (ignored.length > 0) {
-      const errorMessage = `The change was made without ${ignored.join(", ")}, because the controller runs an earlier release. Upgrade all nodes, then run moldau tenant alter.`;
-      return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
-    }
   }
   return responseWith(described(gateway, request.name));
 }
@@ -103,16 +95,6 @@ async function withMeasuredUsage(
     const measured = Object.fromEntries(known.map(({ limit, byTenant }) => [limit, byTenant.get(tenant.name) ?? 0]));
     return Object.assign({}, tenant, { usage: Object.assign(measured, tenant.usage) });
   });
-}
-
-/** A controller of an earlier release stores a change without the settings that it does not know. */
-function ignoredSettings({ image }: Gateway, change: TenantChange): string[] {
-  const stored = tenantsOf(image).get(change.name);
-  if (stored === undefined || (change.action !== "create" && change.action !== "alter")) return [];
-  const isIgnored = (limit: TenantLimit) =>
-    typeof change.limits?.[limit] === "number" && stored.limits[limit] === undefined;
-  const limits = TENANT_LIMITS.filter(isIgnored).map((limit) => TENANT_LIMIT_OPTIONS[limit]);
-  return change.isStrict && !stored.isStrict ? [...limits, "--strict"] : limits;
 }
 
 async function findImpact(gateway: Gateway, change: TenantChange): Promise<TenantImpact> {
@@ -166,7 +148,7 @@ async function store(call: Call, gateway: Gateway, change: (TenantChange | Offer
     return { errorCode: reply.errorCode, errorMessage: reply.errorMessage };
   } catch (error) {
     if (!(error instanceof RemoteError)) return noResponse;
-    const errorMessage = `The controller cannot change tenants; upgrade it if it runs an earlier release: ${error.message}`;
-    return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
+    const errorMessage = `The controller failed to change the tenant: ${error.message}`;
+    return { errorCode: KafkaError.UNKNOWN_SERVER_ERROR, errorMessage };
   }
 }

@@ -36,8 +36,6 @@ const settled = () => new Promise((resolve) => setImmediate(resolve));
 /** A subscription to partition 0 of topic t, whose broker the test plays. */
 export class SubscribedBroker {
   nowMs = 0;
-  /** False: the broker is of release 0.6. */
-  sharesReads = true;
   readonly calls: Pending<SubscribeRequest, SubscribeReply>[] = [];
   readonly reads: Pending<ReadRequest, ReadReply>[] = [];
   readonly marks = new FetchMarks(0);
@@ -46,7 +44,7 @@ export class SubscribedBroker {
   readonly #consumers: CachedConsumer[] = [];
   #responded = 0;
 
-  constructor() {
+  constructor({ sharesReads = true } = {}) {
     const clock = { monotonicMs: () => this.nowMs };
     const broker: Pick<Broker, "subscribe" | "read"> = {
       subscribe: (request) => new Promise((resolve, reject) => this.calls.push({ request, resolve, reject })),
@@ -57,7 +55,7 @@ export class SubscribedBroker {
       subscriptionId: 1,
       isolationLevel: 0,
       rackId: "",
-      sharesReads: true,
+      sharesReads,
       callerNodeId: 301,
       broker: () => broker as Broker,
       clock,
@@ -74,7 +72,7 @@ export class SubscribedBroker {
     const { fetchMark = this.marks.latest, call = this.#responded++, ...parts } = options;
     const offsets = { highWatermark: endOffset, lastStableOffset: endOffset, logStartOffset: 0 };
     const updates = [{ handle: 1, result: { ...offsets, aborted: [], records: [], ...parts } }];
-    this.calls[call]!.resolve({ updates, hasEnded: false, fetchMark, sharesReads: this.sharesReads || undefined });
+    this.calls[call]!.resolve({ updates, hasEnded: false, fetchMark });
     return settled();
   }
 

@@ -114,7 +114,7 @@ export class ClientGroups {
       const held = replies.flatMap((reply) => reply.held).find((each) => each.partition === partition);
       return held && groupId !== undefined && further.length === 0 ? { groupId, ...held } : undefined;
     } catch {
-      // A coordinator is unavailable, or runs an earlier release. The responses of the others could name the wrong group.
+      // A coordinator is unavailable. The responses of the others could name the wrong group.
       return undefined;
     }
   }

@@ -33,9 +33,5 @@ export async function decommissionBroker(cluster: Cluster, request: Decommission
   });
   if (result) return result;
   const remedy = `move the replicas with moldau rebalance apply --remove ${request.brokerId}`;
-  throw refused(
-    what,
-    KafkaError.UNSUPPORTED_VERSION,
-    `the controller is Apache Kafka or an earlier release; ${remedy}`,
-  );
+  throw refused(what, KafkaError.UNSUPPORTED_VERSION, `the controller is Apache Kafka; ${remedy}`);
 }

@@ -49,7 +49,7 @@ export async function changeOffsets(
       const job = { action, ...(await addressOf(cluster, at)) };
       const send = async (tag: TaggedField) => {
         const response = await ask(shareCalls.alterOffsets, { groupId, topics: [], unknownTags: [tag] });
-        // A coordinator that does not know the tag treats the request as a change of offsets, and returns this error.
+        // Apache Kafka ignores the tag, treats the request as a change of offsets, and returns this error.
         if (response.errorCode === KafkaError.NON_EMPTY_GROUP) return [];
         const jobs = furtherOffsets.length === 0 ? `job ${offset}` : "jobs";
         check(
@@ -61,9 +61,9 @@ export async function changeOffsets(
       };
       if (furtherOffsets.length > 0) {
         const several = readResponseTag("changeJobs", await send(callTag("changeJobs", { furtherOffsets, ...job })));
-        if (several?.length) return several;
+        if (!several?.length) throw unsupported();
+        return several;
       }
-      // This is also the fallback for a cluster that ignores "changeJobs". The loop then changes one job with each request.
       const outcome = readResponseTag("changeJob", await send(callTag("changeJob", job)));
       if (outcome === undefined) throw unsupported();
       return [outcome];
@@ -73,7 +73,7 @@ export async function changeOffsets(
   return outcomes;
 }
 
-/** Call it before a change, because a cluster that does not know the tagged field would create a missing group. */
+/** Call it before a change, because Apache Kafka would ignore the tagged field, and create a missing group. */
 export async function ensureGroup(cluster: Cluster, groupId: string): Promise<void> {
   const [group] = await describeShareGroups(cluster, [groupId]);
   if (group!.state === "Dead") throw refused(`there is no share group ${groupId}`, KafkaError.GROUP_ID_NOT_FOUND);
@@ -89,7 +89,7 @@ async function addressOf(cluster: Cluster, { topic, partition, offset }: JobPosi
 
 function unsupported(): KafkaClientError {
   return new KafkaClientError(
-    "listing and changing single jobs requires Moldau 0.6 or later",
+    "listing and changing single jobs requires Moldau 0.7 or later",
     KafkaError.UNSUPPORTED_VERSION,
   );
 }

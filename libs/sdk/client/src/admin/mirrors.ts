@@ -12,7 +12,7 @@ export function mirror(cluster: Cluster, request: MirrorRequest): Promise<Mirror
     check(request.name === undefined ? "mirrors" : `mirror ${request.name}`, response.errorCode, response.errorMessage);
     const result = readResponseTag("mirror", response.unknownTags);
     if (result) return result;
-    const message = "this cluster is Apache Kafka or an earlier release of Moldau, which can only be a mirror's source";
+    const message = "this cluster is Apache Kafka, which can only be a mirror's source";
     throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
   });
 }

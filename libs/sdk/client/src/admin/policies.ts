@@ -23,7 +23,7 @@ export function policies(cluster: Cluster, request: PolicyRequest): Promise<Poli
     for (const { errorCode, errorMessage } of results) check("topic policies", errorCode, errorMessage);
     const result = readResponseTag("policies", unknownTags);
     if (result) return result;
-    const message = "this cluster has no topic policies; they need Moldau 0.6 or later";
+    const message = "this cluster has no topic policies; they need Moldau 0.7 or later";
     throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
   });
 }

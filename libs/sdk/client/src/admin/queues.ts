@@ -33,8 +33,8 @@ const INT32_MAX = 0x7fff_ffff;
 const remedies: Readonly<Settings> = {
   [BACKOFF_KEY]: "a retry backoff requires Moldau; with Apache Kafka, set backoffMs to 0",
   [ORDER_KEY]: "order by key requires Moldau",
-  [SINGLE_KEY]: "a single attempt requires Moldau 0.6 or later; throw a RejectedJobError instead",
-  [PAUSED_KEY]: "pausing a queue requires a current release of Moldau; call pause on each worker instead",
+  [SINGLE_KEY]: "a single attempt requires Moldau; throw a RejectedJobError instead",
+  [PAUSED_KEY]: "pausing a queue requires Moldau; call pause on each worker instead",
   [DEAD_LETTER_KEY]: "dead letters require Moldau, or Apache Kafka 4.4",
 };
 
@@ -138,11 +138,11 @@ function deduplicationSettings({ deduplicationMs }: QueueOptions): Settings {
   return { [DEDUPLICATION_KEY]: String(deduplicationMs), "message.timestamp.type": "LogAppendTime" };
 }
 
-/** A cluster that does not know the key calls it unknown, which does not tell the remedy. */
+/** Apache Kafka calls the key unknown, which does not tell the remedy. */
 function explainDeduplication(error: unknown): never {
   const isUnknown = isClientError(error, KafkaError.INVALID_CONFIG) && /unknown/i.test(error.message);
   if (!isUnknown || !error.message.includes(DEDUPLICATION_KEY)) throw error;
-  const what = `createQueue: deduplicationMs requires Moldau 0.7 or later on all nodes (${error.message})`;
+  const what = `createQueue: deduplicationMs requires Moldau (${error.message})`;
   throw new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION, { cause: error });
 }
 

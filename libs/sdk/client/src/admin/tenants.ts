@@ -34,7 +34,7 @@ async function send(cluster: Cluster, request: TenantRequest): Promise<TenantDes
 async function supported(cluster: Cluster, request: TenantRequest): Promise<TenantResponse> {
   const result = await call(cluster, request);
   if (result) return result;
-  const message = "this cluster is Apache Kafka or an earlier release of Moldau, which has no tenants";
+  const message = "this cluster is Apache Kafka, which has no tenants";
   throw new KafkaClientError(message, KafkaError.UNSUPPORTED_VERSION);
 }
 

@@ -330,7 +330,7 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
    * Ends the incidents of lost records in these topics, or by default in all topics, and returns their offsets. Undefined if the
    * cluster lacks this call, as Apache Kafka does.
    */
-  acknowledgeLosses(topics?: readonly string[]): Promise<ReplicaComparison["losses"]>;
+  acknowledgeLosses(topics?: readonly string[]): Promise<ReplicaComparison["losses"] | undefined>;
   /** The balancer's moves and obstacles, with their reasons. Undefined if the cluster lacks this call, as Apache Kafka does. */
   describeBalancer(): Promise<BalancerStatus | undefined>;
   /**

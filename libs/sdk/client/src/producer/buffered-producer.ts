@@ -345,7 +345,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
       return;
     }
     if (record.isDelayed && !this.cluster.delaysJobs) {
-      const what = "delayMs requires a current release of Moldau; Apache Kafka would deliver the job at once";
+      const what = "delayMs requires Moldau; Apache Kafka would deliver the job at once";
       return record.reject(new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION));
     }
     const problem = record.job && deduplicationProblem(record.job, topic, { acks: this.acks });

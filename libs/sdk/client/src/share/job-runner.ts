@@ -23,7 +23,7 @@ const EXTENSIONS_MAX = 3;
  * `jobTimeoutMs`.
  */
 const STRETCH_MAX = 100;
-const NEEDS_MOLDAU = "requires a current release of Moldau, and this broker is Apache Kafka or an earlier release";
+const NEEDS_MOLDAU = "requires Moldau, and this broker is Apache Kafka";
 
 export interface RunnerHost {
   readonly member: ShareMember;

@@ -299,7 +299,7 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
         if (data.errorCode !== 0) error = this.partitionFailed(at, data, response);
         else if (data.acquiredRecords.length > 0) acquired.push(this.addLease(at, data, response, terms));
       }
-      // A gateway that could not reach the broker does not know what it supports.
+      // A gateway of release 0.7 reports no extensions until it has reached the broker.
       if (error === undefined || response.hasExtensions) this.hasExtensions = response.hasExtensions;
       // After a late response, as when the event loop was blocked, the age of the locks is unknown.
       const lateMs = performance.now() - nowMs - maxWaitMs;

@@ -1,10 +1,8 @@
-import { KafkaError } from "@moldau/base";
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
 import { type AclEntry, aclsOfMirror, copiedAclOf, type MirrorAcl, mirrorsOfAcl } from "@moldau/metadata";
 import { aclsNotIn, aclVerdict, planAcls, withoutUnconfinedAcls } from "@moldau/mirror";
 import { AclPermission } from "@moldau/security";
 import { listed, mirrorNote } from "@moldau/problems";
-import { MirrorError } from "../mirror-error";
 import type { Session, Task } from "../session";
 import { mirrorsAt } from "../supervise/failback-plan";
 import { followTenants } from "./follow-tenants";
@@ -27,10 +25,7 @@ export function followAccess(session: Omit<Session, "signal">): Task {
     notes.push(...(read?.notes ?? []));
     if (read?.wanted === undefined || tenants === undefined) return notes;
     const wanted = withoutUnconfinedAcls(local.image, read.wanted, tenants);
-    await claimAcls(session).catch((error: unknown) => {
-      // Until the controllers are upgraded, such ACLs are only reported.
-      if (!(error instanceof MirrorError && error.code === KafkaError.UNSUPPORTED_VERSION)) throw error;
-    });
+    await claimAcls(session);
     const { image } = local;
     const acls = [...image.acls.values()].map((acl) => ({ mirrors: mirrorsOfAcl(image, acl.id), ...acl }));
     const copied = aclsOfMirror(image, name);
@@ -71,7 +66,7 @@ function differenceNote(acls: readonly MirrorAcl[], { areRevoked }: { areRevoked
 
 /**
  * Records existing ACLs as this mirror's copies, so that they are deleted when the source revokes them. This concerns two
- * kinds. Release 0.4 stored only the ids of its copies. In a failback (a mirror back to the original source), this cluster
+ * kinds. The metadata of a mirror that release 0.4 created have only the ids of its copies. In a failback (a mirror back to the original source), this cluster
  * still has the originals of the ACLs that the other cluster had copied.
  */
 async function claimAcls(session: Omit<Session, "signal">): Promise<void> {

@@ -36,7 +36,7 @@ const ACKNOWLEDGED = 2;
 
 export type FinishedJobs = Readonly<Record<"source" | "local", number>>;
 
-/** The sources that have denied the last read. Release 0.4 requires ClusterAction for it. */
+/** The sources that have denied the last read. It needs Read on the topic, and Describe on the group. */
 const denying = new WeakSet<Source>();
 
 /** Copies the job states of one partition from the source. Call it after the partition's start offset has been copied. */

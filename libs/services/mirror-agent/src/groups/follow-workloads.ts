@@ -70,8 +70,6 @@ export async function followWorkloads(session: Session): Promise<MirrorNote[]> {
       NODE_PRINCIPAL,
       changes.splice(0, CHANGES_PER_CALL),
     );
-    // The controller runs an earlier release, which stores no workloads. That must not fail the mirror.
-    if (errorCode === KafkaError.UNSUPPORTED_VERSION) break;
     if (errorCode !== KafkaError.NONE) throw new MirrorError(errorMessage, errorCode as KafkaErrorCode);
   }
   return notes;

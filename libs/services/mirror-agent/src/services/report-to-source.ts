@@ -4,7 +4,7 @@ import { hasCode, KafkaError } from "@moldau/base";
 import type { MirrorNote, StandbyReport } from "@moldau/extensions";
 import { connectConfigTopics, isReadOnly, type MetadataImage, type Mirror, mirroredTopicOf } from "@moldau/metadata";
 import { grantRemedy } from "../access/notes";
-import { MirrorError } from "../mirror-error";
+import { messageOf, MirrorError } from "../mirror-error";
 import type { Session } from "../session";
 
 /** Returns one report for each topic of the mirror that has the configurations of connectors. */
@@ -33,17 +33,21 @@ export async function reportToSource(session: Session): Promise<MirrorNote[]> {
     () => true,
     (error: unknown) => {
       const isDenied = hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED);
-      if (!isDenied && !hasCode(error, KafkaError.UNSUPPORTED_VERSION, KafkaError.INVALID_REQUEST)) throw error;
+      if (hasCode(error, KafkaError.INVALID_REQUEST))
+        throw new MirrorError(
+          `The source rejects this standby's reports (${messageOf(error)}). If it is older than Moldau 0.7, upgrade it.`,
+        );
+      if (!isDenied && !hasCode(error, KafkaError.UNSUPPORTED_VERSION)) throw error;
       if (!session.mirror.options.primaryWaits) return false;
       throw new MirrorError(
-        isDenied ? grantRemedy(source, ["Describe"], "cluster") : "--primary-waits needs release 0.6 at the source.",
+        isDenied ? grantRemedy(source, ["Describe"], "cluster") : "--primary-waits needs a source that is Moldau.",
       );
     },
   );
   if (session.mirror.options.primaryWaits) return [];
   const message = isKnown
     ? `After a failover, the source's connectors start again if this cluster cannot reach the source within 20 seconds of its return. To prevent that, run moldau mirror update ${name} --primary-waits.`
-    : "After a failover, the source's connectors start again when it returns. To prevent that, the source needs release 0.6, and the mirror's user Describe on the cluster.";
+    : "After a failover, the source's connectors start again when it returns. To prevent that, the source must be Moldau, and the mirror's user needs Describe on the cluster.";
   return [{ level: "info", kind: "source", subject: "", message }];
 }
 

@@ -131,7 +131,7 @@ export async function leftBehindNotes(
       advice: remedyFor(topics),
     });
   });
-  // Release 0.4 has no workload records.
+  // A source that is Apache Kafka has no workload records.
   const undeclared = omitted.filter(
     (topic) => familyOf(topic) !== topic && !services.some(({ stateTopics }) => stateTopics.includes(topic)),
   );

@@ -43,7 +43,7 @@ export function drawCachePlan(seed: number): CachePlan {
   const base = drawPlan(seed, "calm");
   const random = new SeededRandom(seed ^ 0x923f82a4);
   const isTiered = random.chance(0.5);
-  // A broker's own gateway shares no reads, and so uses its broker as it would use one of release 0.6.
+  // A broker's own gateway shares no reads, and so receives only small amounts of new records.
   const hasOwnGateways = random.chance(0.15);
   const settings = {
     "controller.quorum.voters": `${CONTROLLER}@sim:${19_000 + CONTROLLER}`,

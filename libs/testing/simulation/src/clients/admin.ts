@@ -120,7 +120,7 @@ export class Admin {
       const answer = await this.ask(kafkaCall(ApiKey.ListPartitionReassignments, 0, writer.toBytes()));
       const response = answer && readListPartitionReassignmentsResponse(new Reader(answer.body), 0);
       const comparison = readResponseTag("compareReplicas", response?.unknownTags);
-      if (comparison) return comparison.losses ?? [];
+      if (comparison) return comparison.losses;
     }
   }
 

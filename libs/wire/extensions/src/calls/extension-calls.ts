@@ -1,6 +1,6 @@
 /**
  * Every call that Moldau adds to Kafka's protocol. A call is a tagged field (KIP-482) of a Kafka request, its carrier, which
- * Apache Kafka and earlier releases handle as if the field were absent. A response uses the same tag. `receiveCall` of
+ * a server that does not know the call, such as Apache Kafka, ignores. A response uses the same tag. `receiveCall` of
  * `@moldau/protocol` enforces the size limit, the schema and the permission of a row before the handler sees the request.
  *
  * How to read a row:
@@ -98,8 +98,8 @@ export const extensionCalls = {
   /** Adds `moldau.deduplication.ms` to the topics that have it, so that a producer knows whether its ids take effect. */
   deduplication: call<true, number>({ carriers: ["Metadata"], tag: 77_093, permission: () => "carrier", ...MARKER }),
   /**
-   * The coordinator returns a streams group's missing internal topics instead of creating them. A gateway requests this
-   * with every heartbeat, because only gateways may act for a user at the controller, and only they reach a mirror's source.
+   * The coordinator returns a streams group's missing internal topics, because only gateways may act for a user at the
+   * controller, and only they reach a mirror's source. A coordinator of release 0.7 returns them only if the request has the tag.
    */
   missingTopics: call<true, MissingTopics>({
     carriers: ["StreamsGroupHeartbeat"],

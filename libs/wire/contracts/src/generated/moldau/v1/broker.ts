@@ -212,14 +212,14 @@ export interface SubscribeReply {
   hasEnded: boolean;
   /**
    * The highest fetch mark that had arrived when the updates were read. With the earlier replies, they contain every record that
-   * was committed before those Fetch requests were sent. Brokers before 0.6 do not set it.
+   * was committed before those Fetch requests were sent. Absent if the reply is no update.
    */
   fetchMark?:
     | number
     | undefined;
   /**
-   * With a fetch mark: the broker agrees to `shares_reads`, and a partition leaves whenever its batches are replaced. Brokers
-   * before 0.7 do not set it.
+   * With a fetch mark: the broker agrees to `shares_reads`, and a partition leaves whenever its batches are replaced. Only gateways
+   * of release 0.7 read it.
    */
   sharesReads?: boolean | undefined;
 }

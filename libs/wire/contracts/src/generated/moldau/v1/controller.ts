@@ -313,7 +313,7 @@ export interface ChangeMirrorReply {
   leaderId: number;
   /** Metadata images show the outcome from this offset on. */
   metadataOffset: number;
-  /** Which changes the controller knows; see MIRROR_CHANGES_REVISION. */
+  /** Always 2. Only gateways of release 0.7 read it. */
   revision?: number | undefined;
 }
 

@@ -88,7 +88,7 @@ export interface ShareAcknowledgement {
 export interface ShareReply {
   /** In the order of the request. */
   partitions: ShareResult[];
-  /** The leader knows the fields for job workers. */
+  /** Always true. Without it, a gateway of release 0.7 offers job workers only what Kafka does. */
   hasExtensions: boolean;
 }
 
@@ -146,7 +146,7 @@ export interface SharePartitionDescription {
   deadLetterProblem: string;
   /** How much of the topic's retention, by time or size, the oldest unfinished record has used. It may be deleted from 1000 on. */
   retentionUsedPermille: number;
-  /** How long the oldest waiting job has been due; 0 if no job waits. Absent in releases that count offsets. */
+  /** How long the oldest waiting job has been due; 0 if no job waits. Absent with an error, or without a start offset. */
   waitedMs?: number | undefined;
 }
 
