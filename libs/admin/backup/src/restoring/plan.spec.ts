@@ -4,7 +4,7 @@ import type { Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { checkRestore } from "./plan";
 
-const empty = { clusterId: "source", number: 1, topics: [], groups: [], acls: [], configs: [] };
+const empty = { clusterId: "source", number: 1, topics: [], groups: [], shareGroups: [], acls: [], configs: [] };
 const check = (plan: object, admin: object) =>
   checkRestore(
     { listTopics: () => Promise.resolve([]), ...admin } as unknown as Admin,
