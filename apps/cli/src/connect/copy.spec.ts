@@ -170,7 +170,7 @@ it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled
 );
 
 it.each(["--source-config skipped.operations=t", "--sink-config truncate.enabled=false"])(
-  "shows and removes a copy with %s, of which release 0.6 made a capture",
+  "shows and removes a copy with %s, which is no capture",
   async (options) => {
     await copy(options);
     const shown = await moldau(["capture", "show", "c"]);

@@ -49,7 +49,6 @@ export function runVerification(caller: Caller, request: Verifier & { table: str
   return follow<Verification>(caller, request, onProgress);
 }
 
-/** @throws ResponseError with the status 400 if the worker's release takes only one table at a time */
 export function runVerifications(caller: Caller, request: Verifier & { tables: string[] }, onProgress: OnProgress) {
   return follow<{ tables: Outcome[] }>(caller, request, onProgress);
 }

@@ -37,7 +37,7 @@ export async function sampleAt(file: FileHandle, position: number): Promise<Samp
 
 /**
  * Converts bookmarks to a source offset. The last bookmark is that of the current file. `position` is all that Kafka's
- * connector and release 0.4 read.
+ * connector reads.
  */
 export function offsetOf(bookmarks: readonly Bookmark[]): Position {
   const files = bookmarks.map(({ inode, position, checksum }) => `${inode}:${position}:${checksum}`).join();

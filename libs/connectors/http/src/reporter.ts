@@ -85,8 +85,8 @@ type Settings = ConfigOf<typeof reporterKeys>;
 type Write = (reports: readonly Report[]) => Promise<void>;
 
 /**
- * Whether a report that cannot be written fails the task. Release 0.3 ignored the reporter keys, except that it rejected the
- * name of a result topic. A connector without that name may therefore date from then, and lack the topics and ACLs.
+ * Whether a report that cannot be written fails the task. A configuration that names no result topic often has the reporter's
+ * keys only because Confluent's connector demands them, and may lack the topics and ACLs.
  */
 function isRequired(config: Settings): boolean {
   return config["reporter.required"] ?? Boolean(config["reporter.result.topic.name"]);

@@ -36,12 +36,7 @@ export async function openUnlessStandby(
   async function mustWait(): Promise<boolean> {
     const { heldBy } = await admin.mirror({ action: "check", topic }).catch((error: unknown) => {
       if (reason !== "" || (error instanceof KafkaClientError && error.retriable)) throw error;
-      isSupported = !hasCode(
-        error,
-        KafkaError.UNSUPPORTED_VERSION,
-        KafkaError.INVALID_REQUEST,
-        KafkaError.CLUSTER_AUTHORIZATION_FAILED,
-      );
+      isSupported = !hasCode(error, KafkaError.UNSUPPORTED_VERSION, KafkaError.CLUSTER_AUTHORIZATION_FAILED);
       return { heldBy: undefined };
     });
     if (heldBy === undefined) return false;

@@ -51,7 +51,7 @@ function hiddenKeysOf(span: Span, may: Permissions): string[] {
   const hidden = [
     ...(topicsOf(span).every(may.topic) ? [] : [TOPIC]),
     ...(groupsOf(span).every(may.group) ? [] : [GROUP, POSSIBLE_GROUPS]),
-    // The spans of earlier releases have no guards.
+    // Without guards, nothing shows that the user may see the workload.
     ...(may.isAdministrator || (guards.length > 0 && guards.every(may.topic)) ? [] : OF_WORKLOAD),
   ];
   return hidden.filter((key) => key in span.attributes);

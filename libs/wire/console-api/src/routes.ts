@@ -37,8 +37,7 @@ export interface Reads {
   "object-store": Route<object, View.ObjectStore | null>;
   nodes: Route<PageQuery, Page<View.NodeRow>>;
   services: Route<PageQuery, Page<View.ServiceRow>>;
-  /** Null if the active controller has no balancer. */
-  balancer: Route<object, Balancer | null>;
+  balancer: Route<object, Balancer>;
   "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;
   mirrors: Route<PageQuery, Page<Mirrors.MirrorRow>>;
   mirror: Route<{ mirror: string }, Mirrors.Mirror>;

@@ -37,7 +37,7 @@ export function copyTests(site: Site): void {
     assert.deepEqual(await incidentsOf("shop"), []);
   });
 
-  test("a copy keeps the format of release 0.5, and the effect of the keys that it is given", async () => {
+  test("a copy has JSON by default, and keeps the effect of the keys that it is given", async () => {
     const [from, to] = [await database(site.postgres, "plain"), await database(site.postgres, "former")];
     await from.query(`${SCHEMA}; ${ROWS}`);
     const configOf = (name: string) => site.api.call("GET", `/connectors/${name}/config`);
@@ -58,7 +58,7 @@ export function copyTests(site: Site): void {
   });
 
   test.each([["producer"], ["producer", "consumer", "admin"]].map((clients) => ({ clients })))(
-    "a copy runs with the ACLs that sufficed in release 0.5, for $clients",
+    "a copy runs with ACLs for its table topics only, for $clients",
     async ({ clients }) => {
       const [from, to] = [
         await database(site.postgres, `narrow${clients.length}`),

@@ -10,7 +10,7 @@ import { type Change, type Fields, fieldsFrom, isDrift, keyOf, type Resource } f
 import { about, ApplyError, errorAt, type Warn } from "../problems";
 import { afterCaptures, CapturedTables, listOf, type Undeclared } from "./captured-tables";
 import { REQUESTS_AT_ONCE, type Driver } from "./driver";
-import { type JsonApi, statusOf, unlessNotFound } from "./json-api";
+import { type JsonApi, statusOf } from "./json-api";
 import type { SchemaDriver } from "./schemas";
 
 interface Definition {
@@ -93,10 +93,8 @@ export class SqlDriver implements Driver {
       ksql: fields.statement,
       streamsProperties: initial,
     }));
-    // A server without this route (release 0.4) returns 404. Columns and topics are then not compared.
     const previews = await this.api()
       .call<Preview[]>("POST", "/definitions/preview", { statements, ...(await this.assumptionsOf(managed)) })
-      .catch(unlessNotFound)
       .catch(
         ({ message }: Error) => void this.context.warn(`the columns and topics of SQL are not compared: ${message}`),
       );
@@ -271,9 +269,7 @@ export class SqlDriver implements Driver {
     return this.api()
       .call<T>(body ? "POST" : "GET", `/definitions${path}`, body)
       .catch((error: unknown) => {
-        throw statusOf(error) === 404
-          ? new Error("SQL files require the SQL server of a current release of Moldau")
-          : error;
+        throw statusOf(error) === 404 ? new Error("SQL files require Moldau's SQL server") : error;
       });
   }
 }

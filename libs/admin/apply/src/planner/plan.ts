@@ -160,7 +160,10 @@ function hazardsOf(
   return { risks: [], obstacle: observed.obstacle };
 }
 
-/** Whether both values are known and differ. Apache Kafka and the records of earlier releases lack these values. */
+/**
+ * Whether both values are known and differ. Apache Kafka lacks them, and so do the ownership records that earlier releases
+ * stored.
+ */
 function differs(key: "origin" | "revision", record: Ownership, observed: Observed): boolean {
   return record[key] !== undefined && observed[key] !== undefined && record[key] !== observed[key];
 }

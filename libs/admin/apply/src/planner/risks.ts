@@ -71,7 +71,7 @@ export type Hazards = Pick<Change, "risks" | "obstacle" | "warning">;
 
 /**
  * Returns the hazards of turning a connector into a capture. That needs consent only if a setting has kept data on purpose.
- * Otherwise it is a warning, so that files which release 0.6 applied without consent still work.
+ * Otherwise the topics lose only what their tables have lost, and it is a warning.
  */
 export function hazardsOfConnector(
   { name, fields, document }: Resource,

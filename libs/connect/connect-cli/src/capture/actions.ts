@@ -58,15 +58,14 @@ export interface CaptureCall {
   readonly sourceUrl: string;
 }
 
-/** Returns undefined if the worker is Kafka's, or of an earlier release. */
+/** Returns undefined if the worker is Kafka's. */
 export function capturesOf(api: WorkerApi): Promise<Capture[] | undefined> {
   return optional(api.call<Capture[]>("GET", "/captures"));
 }
 
 async function allCaptures(api: WorkerApi): Promise<Capture[]> {
   const captures = await capturesOf(api);
-  if (captures === undefined)
-    throw new CliError("this Connect worker has no captures; they need a worker of Moldau 0.6 or later");
+  if (captures === undefined) throw new CliError("this Connect worker has no captures; they need a worker of Moldau");
   return captures;
 }
 
@@ -93,8 +92,8 @@ export async function find(call: CaptureCall): Promise<Capture> {
 }
 
 /**
- * Accepts the source of a copy that is not a capture, because the user's keys prevent that. Release 0.6 made it a capture
- * anyway, so scripts from that release manage such a copy with these commands.
+ * Accepts the source of a copy that is not a capture, because the user's keys prevent that. Adopting it would delete the
+ * rows that those keys keep, so these commands manage it as it is.
  */
 async function findSourceOfCopy({ session, api }: CaptureCall, name: string): Promise<Capture> {
   const source = await api.call<Config>("GET", `${connectorPath(name)}/config`);

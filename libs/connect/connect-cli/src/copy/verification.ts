@@ -53,19 +53,11 @@ export async function verifyAll(copy: Copy, statuses: readonly TableStatus[]): P
   return statuses.map((status) => resultOf(copy, status, outcomes.get(status.name)));
 }
 
-/**
- * Returns undefined if the tables must be verified one by one: an older worker rejects the request with status 400, or one
- * table has ended the whole request, as by using too much memory.
- */
+/** Returns undefined if one table has ended the whole request, as by using too much memory. They are then verified one by one. */
 async function verifyTogether(copy: Copy, tables: string[], show: Show): Promise<Outcome[] | undefined> {
   const start = () => runVerifications(copy, { ...verifierOf(copy), tables }, watcherOf(copy, show));
-  try {
-    const outcome = await whenAdmitted(copy.session, start, show);
-    return outcome.state === "COMPLETE" ? outcome.tables : undefined;
-  } catch (error) {
-    if (error instanceof ResponseError && error.status === 400) return undefined;
-    throw error;
-  }
+  const outcome = await whenAdmitted(copy.session, start, show);
+  return outcome.state === "COMPLETE" ? outcome.tables : undefined;
 }
 
 function verifyAlone(copy: Copy, table: string, show: Show): Promise<Outcome> {

@@ -46,7 +46,7 @@ function settingsOf({ topicGroups }: Connector, name: string) {
 
 /**
  * Creates the topic for commit marks. Returns false if the principal lacks the permission, and the capture then runs without
- * marks. ACLs that were written for release 0.5, which had no such topic, may cover only the table topics.
+ * marks. Only views need them, and a principal's ACLs may cover only the table topics.
  */
 export async function createMarksTopic(connector: Connector): Promise<boolean> {
   const settings = settingsOf(connector, marksTopicOf(connector));

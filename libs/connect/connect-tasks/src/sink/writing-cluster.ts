@@ -18,8 +18,8 @@ export async function writingClusterOf({ client, configTopic }: ThreadServices):
   try {
     return await unlessForbidden(ask());
   } catch (error) {
-    const { UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
-    if (hasCode(error, UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED)) return undefined;
+    const { UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
+    if (hasCode(error, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED)) return undefined;
     throw error;
   } finally {
     await admin.close();

@@ -23,7 +23,7 @@ async function gateWith(change: Partial<Standby>) {
   return { gate, standby, warnings, isOpenAfter };
 }
 
-it("starts with a warning if a standby is silent, as release 0.5 started without it", async () => {
+it("starts with a warning if a standby is silent", async () => {
   const { warnings, isOpenAfter } = await gateWith({});
   expect(await isOpenAfter(11_000)).toBe(true);
   expect(warnings).toEqual([expect.stringContaining("forget-standby site")]);

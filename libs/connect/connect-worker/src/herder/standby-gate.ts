@@ -93,12 +93,12 @@ export class StandbyGate {
 }
 
 /**
- * Returns an empty response if the cluster cannot report standbys, as with Apache Kafka and release 0.4, or if this worker
+ * Returns an empty response if the cluster cannot report standbys, as with Apache Kafka, or if this worker
  * lacks the permission to request them. Rethrows any other error.
  */
 export function unlessUnsupported(error: unknown): MirrorResponse {
-  const { UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
-  if (!hasCode(error, UNSUPPORTED_VERSION, INVALID_REQUEST, CLUSTER_AUTHORIZATION_FAILED)) throw error;
+  const { UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
+  if (!hasCode(error, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED)) throw error;
   return { mirrors: [] };
 }
 

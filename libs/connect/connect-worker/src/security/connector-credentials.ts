@@ -19,7 +19,7 @@ export function loginOf(jaasConfig = ""): { username: string; password: string }
 
 /**
  * Copies the credentials that a request has sent to the clients that have none, or that have the same user's earlier ones. The copies
- * are stored, because a worker of an earlier release would use its own credentials for a client without any.
+ * are stored, because a client without credentials uses those of the worker, as in Kafka.
  * @param restoredKeys the keys whose values are stored secrets, which the request has not sent
  */
 export function shareCredentials(config: Properties, restoredKeys: readonly string[]): Properties {

@@ -20,8 +20,8 @@ import { badRowText, type StatesContext, type Suspicion, TableEntries } from "./
 /** What a migration may have done to rows, from the mildest to the worst. Merged suspicions keep the worst. */
 const REACHES: readonly Suspicion["reach"][] = ["changed", "added", "removed"];
 /**
- * This state key is set if the connector has recorded since its first start which tables have events. Earlier releases and
- * Debezium did not record that.
+ * This state key is set if the connector has recorded since its first start which tables have events. It is absent if the
+ * connector began with stored offsets and no such record, as after a migration from Debezium.
  */
 const KNOWS_EVENTS = "knows-events";
 /** The delay of the warning about a new column that no event has yet. An application usually writes the column soon. */

@@ -165,7 +165,7 @@ export function changeOf(
   const selected = fields.filter(
     ({ name }) => !hasField(keys, name) && (selectsAll || isSelected(name, record.topic, settings)),
   );
-  // Debezium and earlier releases write no headers, but snapshot rows and MySQL events never have a placeholder.
+  // An event may lack these headers, as those of Debezium do, but snapshot rows and MySQL events never have a placeholder.
   const isComplete = event?.op === "r" || isFromMysql({ event });
   const others =
     isComplete && !record.headers?.length

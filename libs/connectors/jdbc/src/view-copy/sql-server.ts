@@ -70,7 +70,7 @@ export class SqlServer {
     if (status === 409 || status === 429 || status >= 500) throw new RetriableError(message);
     if (status === 401 || status === 403)
       throw new ConfigError(`${message} Check sql.server.user and its password.`, { key: "sql.server.user" });
-    throw new ConfigError(`${message} A copy of views needs a SQL server of Moldau 0.7 or later.`, {
+    throw new ConfigError(`${message} A copy of views needs Moldau's SQL server.`, {
       key: "sql.server.url",
     });
   }

@@ -13,7 +13,7 @@ export interface TableStorage {
   >;
   /** The columns, by `attnum`. `version` is the transaction that last altered the column. */
   readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
-  /** The types, by `attnum`, as `OID:MODIFIER`. Earlier releases have not stored them. */
+  /** The types, by `attnum`, as `OID:MODIFIER`. Connector states that releases up to 0.6 stored lack them. */
   readonly types?: Readonly<Record<string, string>> | undefined;
   /** The OID of each generated column's expression, by `attnum`. It is kept only by a capture. */
   readonly expressions?: Readonly<Record<string, string>> | undefined;

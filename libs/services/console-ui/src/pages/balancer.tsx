@@ -74,15 +74,7 @@ export function BalancerPage() {
       <Heading title="Balancer" note={mode && notes[mode]}>
         {mode && <Badge tone="accent">mode: {mode}</Badge>}
       </Heading>
-      <Await loaded={loaded}>
-        {(found) =>
-          found === null ? (
-            <p class="notice">The active controller runs a release without a balancer.</p>
-          ) : (
-            <Status {...found} />
-          )
-        }
-      </Await>
+      <Await loaded={loaded}>{(found) => <Status {...found} />}</Await>
     </>
   );
 }

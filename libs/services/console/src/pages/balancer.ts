@@ -4,12 +4,13 @@ import type { BalancerMoveRow } from "@moldau/console-api";
 import type { UserContext } from "../access/user-context";
 import { pageOf, type Readers } from "./page";
 
-const statusOf = ({ cache, admin }: UserContext) => cache.get("balancer", () => admin.describeBalancer());
+/** Only Apache Kafka lacks this call, and the console runs in a node of Moldau. */
+const statusOf = ({ cache, admin }: UserContext) =>
+  cache.get("balancer", async () => (await admin.describeBalancer())!);
 
 export const balancerReads: Readers<"balancer" | "balancer-moves"> = {
   async balancer(_, ctx) {
     const status = await statusOf(ctx);
-    if (status === undefined) return null;
     const obstacles = status.obstacles.map((each) => ({
       goal: each.goal,
       text: obstacleText(each),
@@ -19,7 +20,7 @@ export const balancerReads: Readers<"balancer" | "balancer-moves"> = {
   },
 
   async "balancer-moves"(input, ctx) {
-    const { running = [], planned = [], advised = [], recent = [] } = (await statusOf(ctx)) ?? {};
+    const { running, planned, advised, recent } = await statusOf(ctx);
     const row = (state: BalancerMoveRow["state"], move: BalancerMove): BalancerMoveRow => ({ state, ...move });
     const rows = [
       ...running.map((move) => row("running", move)),

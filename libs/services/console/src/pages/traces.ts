@@ -76,7 +76,7 @@ async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?:
   const signal = AbortSignal.timeout(query.sampleMs ? SAMPLE_MS + RESPONSE_MS : RESPONSE_MS);
   const ofServices = services.map((service) =>
     service.json<Span[]>(serviceTracesPath(query), { signal }).catch((error: HttpError) => {
-      // The servers of other vendors and of earlier releases have no spans.
+      // The servers of other vendors have no spans.
       if (error.status !== 404) problems.push(`spans may be missing: ${error.message}`);
       return [];
     }),

@@ -1,6 +1,6 @@
 // The stages of the pipeline. A gateway has already applied the user's ACLs to them.
 import type { Owner } from "@moldau/console-api";
-import { HttpError, validateInput } from "@moldau/services-kit";
+import { validateInput } from "@moldau/services-kit";
 import { within } from "@moldau/timers";
 import { Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
@@ -18,13 +18,11 @@ export const pipelineReads: Readers<"pipeline" | "services"> = {
   async pipeline(input, ctx) {
     const query = validateInput(pipelineInput, input);
     const pipeline = await pipelineOf(ctx);
-    if (pipeline === undefined)
-      throw new HttpError(404, "the gateway runs an earlier release, which does not report the pipeline");
     return { ...selectStages(mergeInstances(pipeline.stages, query.q), query), omitsClients: pipeline.omitsClients };
   },
 
   async services(input, ctx) {
-    const rows = ((await pipelineOf(ctx))?.stages ?? [])
+    const rows = (await pipelineOf(ctx)).stages
       .flatMap(({ name, processes = [] }) => processes.map((each) => ({ service: name, ...each })))
       .sort((a, b) => a.service.localeCompare(b.service) || a.instance.localeCompare(b.instance));
     return pageOf(input, rows, ({ service, instance, state }) => [service, instance, state].join(" "));
@@ -42,6 +40,7 @@ export async function ownersOf(ctx: UserContext, of: "internalTopics" | "interna
   return new Map(stages.flatMap(({ kind, name, [of]: owned }) => owned.map((each) => [each, { kind, name }] as const)));
 }
 
+/** Only Apache Kafka lacks this call, and the console runs in a node of Moldau. */
 function pipelineOf({ cache, pipelineAdmin }: UserContext) {
-  return cache.get("pipeline", () => pipelineAdmin.describePipeline({ stages: true }));
+  return cache.get("pipeline", async () => (await pipelineAdmin.describePipeline({ stages: true }))!);
 }
