@@ -14,7 +14,7 @@ export const noPushInCondition = {
     type: "suggestion",
     schema: [],
     messages: {
-      push: "This condition changes a list. Use `addTo` or `groupBy` (@moldau/base), or a statement of its own.",
+      push: "This condition changes a list. Use `addTo` (@moldau/base), `Map.groupBy`, or a statement of its own.",
     },
   },
   create: (context) => ({

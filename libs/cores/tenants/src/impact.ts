@@ -1,5 +1,4 @@
 // What a new tenant or an assignment means for existing topics and running clients.
-import { groupBy } from "@moldau/base";
 import type { TenantChange, TenantImpact } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { tenantOf, USER_TYPE } from "./membership";
@@ -30,7 +29,7 @@ export function impactOf(
 }
 
 function groupClients(uses: readonly TopicUse[]): TenantImpact["clients"] {
-  return [...groupBy(uses, ({ principal, clientId }) => JSON.stringify([principal, clientId]))]
+  return [...Map.groupBy(uses, ({ principal, clientId }) => JSON.stringify([principal, clientId]))]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, same]) => {
       const { principal, clientId } = same[0]!;

@@ -1,5 +1,5 @@
 // Each query in both dialects, and as a model in plain TypeScript. The names are those of the nearest Nexmark query.
-import { addTo, groupBy } from "@moldau/base";
+import { addTo } from "@moldau/base";
 import { type Auction, type Bid, BID_EXTRA, itemName, type NexmarkEvent } from "./events";
 
 export type ResultRow = readonly (number | string)[];
@@ -29,7 +29,7 @@ function windowed(
   { key, advanceMs }: { key: "id" | "bidder"; advanceMs: number },
   rowOf: (key: number, startMs: number, bids: Bid[]) => ResultRow,
 ): ResultRow[] {
-  return [...groupBy(bids, (bid) => bid[key])].flatMap(([id, ofKey]) => {
+  return [...Map.groupBy(bids, (bid) => bid[key])].flatMap(([id, ofKey]) => {
     const windows = new Map<number, Bid[]>();
     for (const bid of ofKey) {
       const lastStartMs = bid.timestampMs - (bid.timestampMs % advanceMs);
@@ -42,7 +42,7 @@ function windowed(
 }
 
 function sessions(bids: readonly Bid[]): ResultRow[] {
-  return [...groupBy(bids, ({ bidder }) => bidder)].flatMap(([bidder, ofBidder]) => {
+  return [...Map.groupBy(bids, ({ bidder }) => bidder)].flatMap(([bidder, ofBidder]) => {
     const rows: [bidder: number, startMs: number, count: number][] = [];
     let lastMs = -Infinity;
     for (const { timestampMs } of ofBidder) {

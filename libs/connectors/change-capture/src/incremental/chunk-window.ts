@@ -1,4 +1,3 @@
-import { groupBy } from "@moldau/base";
 import { fieldOf, formatJson, isLiteral, literalHeader, type SourceRecord, type Struct } from "@moldau/connect";
 import { announcedCascades, lacksField } from "@moldau/connectors-kit";
 import type { Chunk } from "./chunks";
@@ -20,7 +19,7 @@ export class ChunkWindow {
   }
 
   private get rows(): Map<string, SourceRecord[]> {
-    return (this.index ??= groupBy(this.chunk.records, (record) => this.idOf(record)));
+    return (this.index ??= Map.groupBy(this.chunk.records, (record) => this.idOf(record)));
   }
 
   /**

@@ -1,7 +1,6 @@
 // The checks of `moldau doctor`. It repeats the health checks, and adds those of the setup: listeners, clocks, replication
 // settings, placement, open files and the limits of tenants. The command collects the facts, and this file only judges them.
 
-import { groupBy } from "@moldau/base";
 import { type HealthCheckName, type HealthFinding, type Tenant, TENANT_LIMIT_OPTIONS } from "@moldau/extensions";
 import { type Diagnosis, diagnosis, finding } from "@moldau/problems";
 import type { Health } from "../cluster/health";
@@ -214,7 +213,7 @@ function tenantLimits({ tenants = [] }: DoctorFacts): Diagnosis[] {
     return options.length === 0 ? [] : { name, options };
   });
   if (lacking.length === 0) return [{ check: "tenants", level: "ok", message: "all tenants have limits" }];
-  return [...groupBy(lacking, ({ options }) => options.join()).values()].map((same) =>
+  return [...Map.groupBy(lacking, ({ options }) => options.join()).values()].map((same) =>
     diagnosis("tenant-unlimited", { options: same[0]!.options, names: same.map(({ name }) => name) }),
   );
 }

@@ -2,7 +2,7 @@
 // client id with one topic, as gateways count it. This file attributes each flow to a known stage by its client id. The
 // remaining clients become producer or consumer stages of their own.
 
-import { groupBy, kafkaErrorName } from "@moldau/base";
+import { kafkaErrorName } from "@moldau/base";
 import type { ClientFlow } from "./pipeline-facts";
 import { mark, newStage, type Stage } from "./stage";
 
@@ -21,7 +21,7 @@ export function clientStages(flows: readonly ClientFlow[], known: readonly Stage
     const topics = { fetch: new Set(stage.view.reads), produce: new Set(stage.view.writes) };
     return [...new Set(stage.clientIds.map(programOf))].map((program) => ({ program, stage, topics }));
   });
-  const claimsByProgram = groupBy(claims, ({ program }) => program);
+  const claimsByProgram = Map.groupBy(claims, ({ program }) => program);
   const clients = new Map<string, Stage>();
   for (const flow of flows) {
     const { direction, topic, principal } = flow;

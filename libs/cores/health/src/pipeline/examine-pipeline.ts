@@ -3,7 +3,7 @@
 // record for each workload (a service, query, connector, streams application or queue), with its desired state and its
 // incidents.
 
-import { countText, groupBy, withNodeNames } from "@moldau/base";
+import { countText, withNodeNames } from "@moldau/base";
 import {
   GROUP_CHECKS,
   type HealthCheckName,
@@ -111,7 +111,7 @@ export function examinePipeline(
     view.internalGroups = view.internalGroups.filter((id) => groups.has(id));
   }
   // Two users may choose the same client id, and two Connect clusters the same connector name.
-  for (const same of groupBy([...owners, ...clients], ({ view }) => view.id).values())
+  for (const same of Map.groupBy([...owners, ...clients], ({ view }) => view.id).values())
     for (const [i, { view }] of same.entries()) if (i > 0) view.id = `${i}:${view.id}`;
 
   const certificates = certificatesOfServices(sightings);

@@ -1,4 +1,3 @@
-import { groupBy } from "@moldau/base";
 import { isFollowing, type MetadataImage, MIRROR_TASKS, mirrorNotesOf, mirrorsOf } from "@moldau/metadata";
 
 type GaugeReading = [labels: string[], value: number];
@@ -14,6 +13,6 @@ export function mirrorProblemReadings(image: Pick<MetadataImage, "configs">): Ga
       return writes.length > 0 ? [[[name, "late-write"], writes.length]] : [];
     }
     const problems = isPaused ? [] : notes.filter(({ level }) => level === "problem");
-    return [...groupBy(problems, ({ kind }) => kind)].map(([kind, { length }]) => [[name, kind], length]);
+    return [...Map.groupBy(problems, ({ kind }) => kind)].map(([kind, { length }]) => [[name, kind], length]);
   });
 }

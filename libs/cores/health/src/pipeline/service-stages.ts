@@ -2,7 +2,7 @@
 // nodes in the graph of the cluster's pipeline. Each process of a service reports periodically. A sighting is the last report
 // of one process, with its age. A workload is a query or a connector.
 
-import { countText, groupBy } from "@moldau/base";
+import { countText } from "@moldau/base";
 import type { ServiceKind, ServiceReport, WorkloadReport } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
 import type { GroupFacts, ServiceSighting } from "./pipeline-facts";
@@ -26,7 +26,7 @@ type Groups = ReadonlyMap<string, GroupFacts>;
  */
 export function serviceStages(sightings: readonly ServiceSighting[], groups: Groups, mayMissReports: boolean): Stage[] {
   const newestFirst = sightings.toSorted((a, b) => a.ageMs - b.ageMs);
-  const services = groupBy(newestFirst, ({ report }) => `${report.kind} ${report.groupId}`);
+  const services = Map.groupBy(newestFirst, ({ report }) => `${report.kind} ${report.groupId}`);
   const stages = [...services.values()].flatMap((instances) => stagesOf(instances, groups, mayMissReports));
   return [...stages, ...unreportedStages(stages, groups)];
 }
@@ -62,7 +62,7 @@ function stagesOf(instances: readonly ServiceSighting[], groups: Groups, mayMiss
   } else if (troubled) mark(service, "failed", finding("service-failing", { ...troubled, problem: troubled.problem! }));
 
   const workloads = running.length === 0 ? report.workloads : running.flatMap((each) => each.report.workloads);
-  const stages = [...groupBy(workloads, ({ name }) => name).values()].map((parts) => {
+  const stages = [...Map.groupBy(workloads, ({ name }) => name).values()].map((parts) => {
     const stage = workloadStage(report, parts, groups.get(parts[0]!.groupId ?? ""), running.length > 0);
     const { kind, name, state } = stage.view;
     if (running.length > 0 || state === "paused") return stage;

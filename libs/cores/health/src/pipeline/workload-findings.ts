@@ -1,7 +1,6 @@
 // The findings that follow from the stored record of a workload (a service, query, connector, streams application or queue):
 // its open incidents, which are reports of lost or incorrect data, and state topics with too few replicas.
 
-import { groupBy } from "@moldau/base";
 import {
   guardingGroupOf,
   type HealthFinding,
@@ -26,7 +25,7 @@ export function workloadFindings(record: WorkloadRecord, image: MetadataImage): 
     });
     return { ...found, id: incidentIdOf(incident.key) ?? found.id };
   });
-  const lacking = [...groupBy(lackingReplicas(record, image), ({ replicas }) => String(replicas)).values()].map(
+  const lacking = [...Map.groupBy(lackingReplicas(record, image), ({ replicas }) => String(replicas)).values()].map(
     (topics) =>
       finding("state-topics-lack-replicas", { subject, title, names: topics.map(({ topic }) => topic), ...topics[0]! }),
   );

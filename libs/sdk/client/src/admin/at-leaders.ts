@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { PartitionOutcome } from "../api";
 import { isClientError, type KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -51,7 +51,10 @@ export async function atLeaders<T extends TopicPartition, R extends object>(
       recordError(at, refused(`${work.what} ${partitionName(at)}`, code));
       return false;
     });
-    const byNode = groupBy(withLeader, ({ topic, partition }) => cluster.topic(topic)!.partitions[partition]!.leader);
+    const byNode = Map.groupBy(
+      withLeader,
+      ({ topic, partition }) => cluster.topic(topic)!.partitions[partition]!.leader,
+    );
     await Promise.all(
       [...byNode].map(async ([nodeId, ofLeader]) => {
         try {

@@ -1,6 +1,5 @@
 // Cancels jobs, or ends their delays. A job is a record that a share group delivers. Callers select jobs by position, by job id or
 // by state. The cluster changes jobs only by offset, so each selection is first resolved to offsets.
-import { groupBy } from "@moldau/base";
 import { CHANGED_JOBS_MAX, type JobAction, type JobOutcome, type JobState } from "@moldau/extensions";
 import type { ChangeJobsOptions, JobChange, JobChanges, JobPosition, JobReference, JobSelection } from "../api";
 import type { Cluster } from "../cluster";
@@ -47,7 +46,7 @@ export async function changeJobs(
   }
   const { positions, missingIds } = await positionsOf(cluster, change.groupId, selection as readonly JobReference[]);
   totals.finished = missingIds;
-  for (const jobs of groupBy(positions, partitionName).values()) {
+  for (const jobs of Map.groupBy(positions, partitionName).values()) {
     const offsets = [...new Set(jobs.map(({ offset }) => offset))].sort((a, b) => a - b);
     for (let from = 0; from < offsets.length; from += CHANGED_JOBS_MAX)
       count(await changeOffsets(cluster, change, jobs[0]!, offsets.slice(from, from + CHANGED_JOBS_MAX)));

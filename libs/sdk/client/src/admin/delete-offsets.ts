@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -14,7 +14,7 @@ export function deleteOffsets(
   return cluster.withCoordinator(groupId, async (ask) => {
     const answer = await ask(calls.offsetDelete, {
       groupId,
-      topics: [...groupBy(partitions, ({ topic }) => topic)].map(([name, list]) => ({
+      topics: [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, list]) => ({
         name,
         partitions: list.map(({ partition }) => ({ partitionIndex: partition })),
       })),

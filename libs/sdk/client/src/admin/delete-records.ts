@@ -1,4 +1,3 @@
-import { groupBy } from "@moldau/base";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import type { Cluster } from "../cluster";
@@ -14,7 +13,7 @@ export function deleteRecords(
     failed: { lowWatermark: -1 },
     async ask(nodeId, mine) {
       const { topics } = await cluster.call(nodeId, calls.deleteRecords, {
-        topics: [...groupBy(mine, ({ topic }) => topic)].map(([name, list]) => ({
+        topics: [...Map.groupBy(mine, ({ topic }) => topic)].map(([name, list]) => ({
           name,
           partitions: list.map(({ partition, beforeOffset }) => ({ partitionIndex: partition, offset: beforeOffset })),
         })),

@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { Admin } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -24,7 +24,7 @@ export async function electLeaders(
       ...(version >= 1 ? { electionType: electionTypes[type] } : {}),
       topicPartitions:
         partitions &&
-        [...groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => ({
+        [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => ({
           topic,
           partitions: list.map(({ partition }) => partition),
         })),

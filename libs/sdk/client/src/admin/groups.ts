@@ -1,4 +1,4 @@
-import { groupBy, KafkaError, nearestSafeInteger } from "@moldau/base";
+import { KafkaError, nearestSafeInteger } from "@moldau/base";
 import {
   callTag,
   type ConsumerGroupDescribeResponseAssignment,
@@ -195,7 +195,7 @@ export async function committedOffsets(
   // `requireStable` is off by default, because a hanging transaction must not hide the group's position.
   { requireStable = false, partitions }: NonNullable<Parameters<Admin["committedOffsets"]>[1]> = {},
 ): Promise<CommittedOffset[]> {
-  const byTopic = [...groupBy(partitions ?? [], ({ topic }) => topic)];
+  const byTopic = [...Map.groupBy(partitions ?? [], ({ topic }) => topic)];
   const wanted = new Map(byTopic.map(([topic, list]) => [topic, list.map(({ partition }) => partition)]));
   try {
     return await fetchCommitted(cluster, groupId, partitions === undefined ? null : wanted, requireStable);
@@ -247,7 +247,7 @@ export function commitOffsets(
   groupId: string,
   offsets: Parameters<Admin["commitOffsets"]>[1],
 ): Promise<void> {
-  const topics = [...groupBy(offsets, ({ topic }) => topic)].map(([name, list]) => ({
+  const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([name, list]) => ({
     name,
     partitions: list.map(({ partition, offset, metadata = "" }) => ({
       partitionIndex: partition,

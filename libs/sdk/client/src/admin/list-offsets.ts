@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { Draft, ListOffsetsRequest } from "@moldau/protocol";
 import { type RequestFor, calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -69,7 +69,7 @@ export async function findOffsets(
 
 /** Groups partitions by leader, as far as metadata is known; throws for a partition that is unknown or has no leader. */
 export function byLeader<T extends TopicPartition>(cluster: Cluster, partitions: readonly T[]): Map<number, T[]> {
-  return groupBy(partitions, (at) => {
+  return Map.groupBy(partitions, (at) => {
     const info = cluster.topic(at.topic)?.partitions[at.partition];
     if (info === undefined) throw refused(partitionName(at), KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     if (info.leader < 0) throw refused(partitionName(at), KafkaError.LEADER_NOT_AVAILABLE);
@@ -83,7 +83,7 @@ function requestFor(
   timestamp: number,
   isolationLevel: number,
 ): RequestFor<Draft<ListOffsetsRequest>> {
-  const topics = groupBy(partitions, ({ topic }) => topic);
+  const topics = Map.groupBy(partitions, ({ topic }) => topic);
   return (version) => ({
     replicaId: -1,
     isolationLevel: version >= 2 ? isolationLevel : 0,

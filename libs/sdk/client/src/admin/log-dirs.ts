@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { DescribeLogDirsResponse } from "@moldau/protocol";
 import type { Admin, BrokerLogDirs, RemoteLog } from "../api";
 import { calls } from "../calls";
@@ -83,15 +83,15 @@ export async function alterReplicaLogDirs(
   moves: Parameters<Admin["alterReplicaLogDirs"]>[0],
 ): ReturnType<Admin["alterReplicaLogDirs"]> {
   const resultsByBroker = await Promise.all(
-    [...groupBy(moves, ({ brokerId }) => brokerId)].map(async ([brokerId, brokerMoves]) => {
+    [...Map.groupBy(moves, ({ brokerId }) => brokerId)].map(async ([brokerId, brokerMoves]) => {
       const what = (topic: string, partition: number): string =>
         `move ${partitionName({ topic, partition })} on broker ${brokerId}`;
       try {
         const { results } = await cluster.retry(() =>
           cluster.call(brokerId, calls.alterReplicaLogDirs, {
-            dirs: [...groupBy(brokerMoves, ({ path }) => path)].map(([path, list]) => ({
+            dirs: [...Map.groupBy(brokerMoves, ({ path }) => path)].map(([path, list]) => ({
               path,
-              topics: [...groupBy(list, ({ topic }) => topic)].map(([name, of]) => ({
+              topics: [...Map.groupBy(list, ({ topic }) => topic)].map(([name, of]) => ({
                 name,
                 partitions: of.map(({ partition }) => partition),
               })),

@@ -1,4 +1,3 @@
-import { groupBy } from "@moldau/base";
 import type { Admin, OffsetSpec } from "../api";
 import { calls } from "../calls";
 import type { Cluster } from "../cluster";
@@ -37,7 +36,7 @@ export function offsetsFor(
       const answer = await cluster.call(nodeId, { ...calls.listOffsets, min }, (version) => ({
         replicaId: -1,
         isolationLevel: 0,
-        topics: [...groupBy(mine, ({ topic }) => topic)].map(([name, list]) => ({
+        topics: [...Map.groupBy(mine, ({ topic }) => topic)].map(([name, list]) => ({
           name,
           partitions: list.map(({ partition, timestamp }) => ({
             partitionIndex: partition,

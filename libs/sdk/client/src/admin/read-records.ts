@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import { callTag, type FetchResponse } from "@moldau/protocol";
 import type { Admin, IncomingRecord } from "../api";
 import { calls } from "../calls";
@@ -75,7 +75,7 @@ export async function fetchOnce(
       isolationLevel,
       sessionEpoch: NO_SESSION_EPOCH,
       unknownTags: [callTag("inspection", true)],
-      topics: [...groupBy(positions, ({ topic }) => topic)].map(([topic, list]) => ({
+      topics: [...Map.groupBy(positions, ({ topic }) => topic)].map(([topic, list]) => ({
         topic,
         topicId: cluster.topic(topic)?.topicId,
         partitions: list.map(({ partition, offset }) => ({

@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { Admin, Reassignment } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -19,7 +19,7 @@ export async function reassignPartitions(
     const answer = await ask(calls.alterPartitionReassignments, {
       ...policyTags(cluster, { api: "reassignments", version: 0 }),
       timeoutMs: cluster.timeoutMs,
-      topics: [...groupBy(changes, ({ topic }) => topic)].map(([name, partitions]) => ({
+      topics: [...Map.groupBy(changes, ({ topic }) => topic)].map(([name, partitions]) => ({
         name,
         partitions: partitions.map(({ partition: partitionIndex, replicas }) => ({
           partitionIndex,

@@ -1,4 +1,3 @@
-import { groupBy } from "@moldau/base";
 import { batchesOf, lastOffset } from "@moldau/record-batch";
 import type { Admin } from "../api";
 import { calls } from "../calls";
@@ -19,7 +18,7 @@ export async function replicaBatches(
   positions: Parameters<Admin["replicaBatches"]>[1],
   { partitionBytesMax, maxWaitMs }: Parameters<Admin["replicaBatches"]>[2],
 ): ReturnType<Admin["replicaBatches"]> {
-  const topics = [...groupBy(positions, ({ topic }) => topic)];
+  const topics = [...Map.groupBy(positions, ({ topic }) => topic)];
   const unknown = topics.map(([topic]) => topic).filter((topic) => cluster.topic(topic) === undefined);
   if (unknown.length > 0) await cluster.metadata(unknown);
   const response = await cluster.call(

@@ -1,5 +1,5 @@
 // Share groups and their offsets. Source: KIP-932, KIP-1226.
-import { compareText, groupBy, KafkaError } from "@moldau/base";
+import { compareText, KafkaError } from "@moldau/base";
 import type { DescribeShareGroupOffsetsResponsePartition } from "@moldau/protocol";
 import type { Admin, ShareGroupDescription, SharePartitionOffsets } from "../api";
 import { check, type KafkaClientError, refused } from "../client-error";
@@ -52,7 +52,7 @@ export function describeShareGroupOffsets(
 ): Promise<SharePartitionOffsets[]> {
   const topics =
     partitions &&
-    [...groupBy(partitions, ({ topic }) => topic)].map(([topicName, list]) => ({
+    [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topicName, list]) => ({
       topicName,
       partitions: list.map(({ partition }) => partition),
     }));
@@ -96,7 +96,7 @@ export async function alterShareGroupOffsets(
   { keepFinished }: { keepFinished?: boolean | undefined } = {},
 ): ReturnType<Admin["alterShareGroupOffsets"]> {
   const offsets = readOffsets("alterShareGroupOffsets", given);
-  const topics = [...groupBy(offsets, ({ topic }) => topic)].map(([topicName, list]) => ({
+  const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([topicName, list]) => ({
     topicName,
     partitions: list.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })),
   }));

@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { ActiveProducer, Admin, TransactionDescription } from "../api";
 import { calls } from "../calls";
 import { check, isClientError, refused } from "../client-error";
@@ -109,7 +109,7 @@ export async function describeProducers(
         [...(brokerId === undefined ? byLeader(cluster, left) : [[brokerId, left] as const])].map(
           async ([nodeId, mine]) => {
             const answer = await cluster.call(nodeId, calls.describeProducers, {
-              topics: [...groupBy(mine, ({ topic }) => topic)].map(([name, list]) => ({
+              topics: [...Map.groupBy(mine, ({ topic }) => topic)].map(([name, list]) => ({
                 name,
                 partitionIndexes: list.map(({ partition }) => partition),
               })),
@@ -168,7 +168,7 @@ export function fenceProducer(
         v3AndBelowTransactionalId: transactionalId,
         v3AndBelowProducerId: producerId,
         v3AndBelowProducerEpoch: producerEpoch,
-        v3AndBelowTopics: [...groupBy(partitions, ({ topic }) => topic)].map(([name, list]) => ({
+        v3AndBelowTopics: [...Map.groupBy(partitions, ({ topic }) => topic)].map(([name, list]) => ({
           name,
           partitions: list.map(({ partition }) => partition),
         })),

@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import type { TopicPartition } from "../topic-partition";
@@ -9,7 +9,7 @@ const UNKNOWN_TOPIC_ATTEMPTS = 4;
 /** Rejects if one of these partitions does not exist. */
 export async function checkPartitions(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<void> {
   await Promise.all(
-    [...groupBy(partitions, ({ topic }) => topic)].map(async ([topic, list]) => {
+    [...Map.groupBy(partitions, ({ topic }) => topic)].map(async ([topic, list]) => {
       const info = await cluster.retry(() => cluster.topicMetadata(topic), {
         again: (error, number) =>
           error.retriable && (error.code !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION || number < UNKNOWN_TOPIC_ATTEMPTS),

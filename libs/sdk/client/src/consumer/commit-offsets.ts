@@ -1,4 +1,4 @@
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { OffsetToCommit } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
@@ -22,7 +22,7 @@ export async function commitOffsets(
   { groupId, groupInstanceId, membership }: Committer,
   offsets: readonly OffsetToCommit[],
 ): Promise<void> {
-  const topics = [...groupBy(offsets, ({ topic }) => topic)].map(([name, list]) => ({
+  const topics = [...Map.groupBy(offsets, ({ topic }) => topic)].map(([name, list]) => ({
     name,
     partitions: list.map(({ partition, offset, leaderEpoch = -1, metadata = "" }) => ({
       partitionIndex: partition,

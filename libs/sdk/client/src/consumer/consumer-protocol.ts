@@ -1,5 +1,4 @@
 // What the members of a classic group send each other through the coordinator, which does not interpret it.
-import { groupBy } from "@moldau/base";
 import {
   EMBEDDED_BUDGET,
   Reader,
@@ -84,7 +83,7 @@ export function partitionsOf(topics: readonly TopicPartitions[]): TopicPartition
 }
 
 function byTopic(partitions: readonly TopicPartition[]): TopicPartitions[] {
-  return [...groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => {
+  return [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => {
     return { topic, partitions: list.map(({ partition }) => partition) };
   });
 }

@@ -1,5 +1,5 @@
 // The OffsetForLeaderEpoch request of a consumer (KIP-320).
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import { calls } from "../calls";
 import { isClientError } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -28,7 +28,7 @@ export async function findEpochEnds(
   wanted: readonly WantedEpochEnd[],
   lane: "main" | "fetch",
 ): Promise<FoundEpochEnd[]> {
-  const topics = [...groupBy(wanted, ({ topic }) => topic)].map(([topic, partitions]) => ({ topic, partitions }));
+  const topics = [...Map.groupBy(wanted, ({ topic }) => topic)].map(([topic, partitions]) => ({ topic, partitions }));
   const found = new Map<string, FoundEpochEnd>();
   try {
     const options = { lane, asLeader: { partitions: wanted, waitMs: 0 } };

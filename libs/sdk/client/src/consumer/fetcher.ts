@@ -1,7 +1,7 @@
 // Keeps one fetch request open at every leader while there is room for the responses. No fetch sessions (KIP-227): they save request
 // bytes for consumers of thousands of partitions, and this client is meant for few. Each new leader first confirms that it has the
 // records that were fetched (KIP-320).
-import { groupBy, KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
+import { KafkaError, timerMs, ZERO_UUID } from "@moldau/base";
 import { CompressionError } from "@moldau/compression";
 import { callTag, type FetchResponse, type FetchResponsePartitionData, type TaggedField } from "@moldau/protocol";
 import type { ConsumerOptions, FetchHooks, IncomingRecord, LogTruncation } from "../api";
@@ -152,7 +152,7 @@ export class Fetcher {
       leaderless.add(partition.topic);
       return false;
     });
-    for (const [nodeId, list] of groupBy(wanted, (partition) => this.sourceOf(partition))) {
+    for (const [nodeId, list] of Map.groupBy(wanted, (partition) => this.sourceOf(partition))) {
       if (this.busy.has(nodeId)) continue;
       const unvalidated = list.filter((partition) => this.epochToValidate(partition) !== undefined);
       if (unvalidated.length > 0) {
@@ -253,7 +253,7 @@ export class Fetcher {
         rackId: this.options.rack,
         sessionEpoch: NO_SESSION_EPOCH,
         unknownTags: (this.tags ??= tagsOf(this.options)),
-        topics: [...groupBy(inTurn, ({ topic }) => topic)].map(([topic, list]) => ({
+        topics: [...Map.groupBy(inTurn, ({ topic }) => topic)].map(([topic, list]) => ({
           topic,
           topicId: this.cluster.topic(topic)?.topicId,
           partitions: list.map((one) => ({

@@ -2,7 +2,7 @@
  * Finds the offsets at which a consumer starts. While the position of a partition is unknown, its `start` names where to
  * look: "committed", "reset" (apply the reset policy), "earliest" or "latest". `seek` sets the position and clears `start`.
  */
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import { findOffsets } from "../admin/list-offsets";
 import { fetchCommitted } from "../admin/groups";
 import { KafkaClientError } from "../client-error";
@@ -63,7 +63,7 @@ async function findCommitted(
     throw new KafkaClientError("committed offsets need a groupId", KafkaError.INVALID_GROUP_ID);
   }
   const topics = new Map(
-    [...groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => [
+    [...Map.groupBy(partitions, ({ topic }) => topic)].map(([topic, list]) => [
       topic,
       list.map(({ partition }) => partition),
     ]),

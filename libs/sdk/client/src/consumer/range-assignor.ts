@@ -1,4 +1,3 @@
-import { groupBy } from "@moldau/base";
 import type { TopicPartitions } from "./consumer-protocol";
 
 /** The assignor's name in the group protocol. */
@@ -14,7 +13,7 @@ export function assignRanges(
 ): Map<string, TopicPartitions[]> {
   const assignments = new Map<string, TopicPartitions[]>(members.map(({ memberId }) => [memberId, []]));
   const wishes = members.flatMap(({ memberId, topics }) => [...new Set(topics)].map((topic) => ({ memberId, topic })));
-  for (const [topic, wanting] of groupBy(wishes, (wish) => wish.topic)) {
+  for (const [topic, wanting] of Map.groupBy(wishes, (wish) => wish.topic)) {
     const count = partitionCounts.get(topic) ?? 0;
     const memberIds = wanting.map(({ memberId }) => memberId).sort((a, b) => (a < b ? -1 : 1));
     const each = Math.floor(count / memberIds.length);

@@ -1,6 +1,6 @@
 // Sends batches from the accumulator to the leaders of their partitions and handles the responses.
 // A batch: waiting → in flight → acknowledged | waiting again (same bytes, same sequence number) | split | failed.
-import { groupBy, KafkaError, timerMs } from "@moldau/base";
+import { KafkaError, timerMs } from "@moldau/base";
 import { compress, CompressionError } from "@moldau/compression";
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { buildBatch, Codec } from "@moldau/record-batch";
@@ -160,7 +160,7 @@ export class Sender {
     if (transaction !== undefined) this.identity = transaction.identity;
     else if (this.options.idempotent && this.identity === undefined) return this.identify();
     const leaderless = new Set<string>();
-    const byLeader = groupBy(queues, ({ topic, partition }) => {
+    const byLeader = Map.groupBy(queues, ({ topic, partition }) => {
       const leader = this.cluster.topic(topic)?.partitions[partition]?.leader ?? -1;
       if (leader < 0) leaderless.add(topic);
       return leader;
@@ -211,7 +211,7 @@ export class Sender {
     const longestMs = this.options.idempotent ? REPEAT_MS : Infinity;
     let timeoutMs = Math.min(longestMs, Math.max(1000, this.cluster.timeoutMs / 2));
     for (const queue of queues) timeoutMs = Math.min(timeoutMs, this.settingsOf(queue)?.replicationMsMax ?? Infinity);
-    const topicData = [...groupBy(queues, ({ topic }) => topic)].map(([name, list]) => ({
+    const topicData = [...Map.groupBy(queues, ({ topic }) => topic)].map(([name, list]) => ({
       name,
       topicId: this.cluster.topic(name)?.topicId,
       partitionData: list.map(({ partition, batches }) => ({ index: partition, records: batches[0]!.encoded!.bytes })),

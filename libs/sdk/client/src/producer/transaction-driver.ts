@@ -1,5 +1,5 @@
 // Sends the requests of `TransactionCore` to the coordinators, one at a time.
-import { assert, groupBy, isRetriable, KafkaError } from "@moldau/base";
+import { assert, isRetriable, KafkaError } from "@moldau/base";
 import { calls } from "../calls";
 import { check, isClientError, KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -140,7 +140,7 @@ export class TransactionDriver implements SenderTransaction {
         v3AndBelowTransactionalId: transactionalId,
         v3AndBelowProducerId: request.producer.producerId,
         v3AndBelowProducerEpoch: request.producer.producerEpoch,
-        v3AndBelowTopics: [...groupBy(request.partitions, ({ topic }) => topic)].map(([name, list]) => ({
+        v3AndBelowTopics: [...Map.groupBy(request.partitions, ({ topic }) => topic)].map(([name, list]) => ({
           name,
           partitions: list.map(({ partition }) => partition),
         })),
@@ -182,7 +182,7 @@ export class TransactionDriver implements SenderTransaction {
           min: isMember ? MEMBER_SINCE_VERSION : 0,
           max: Math.min(txnOffsetCommit.max, OFFSETS_V2_SINCE - 1),
         };
-    const topics = [...groupBy(request.offsets, ({ topic }) => topic)].map(([name, list]) => ({
+    const topics = [...Map.groupBy(request.offsets, ({ topic }) => topic)].map(([name, list]) => ({
       name,
       partitions: list.map(({ partition, offset, leaderEpoch = -1, metadata = "" }) => ({
         partitionIndex: partition,

@@ -1,5 +1,5 @@
 // Acknowledgements as ranges of offsets.
-import { groupBy, type Uuid } from "@moldau/base";
+import { type Uuid } from "@moldau/base";
 import type { TopicPartition } from "../topic-partition";
 
 /** Source: org.apache.kafka.clients.consumer.AcknowledgeType. A gap is an acquired offset without a record. */
@@ -67,7 +67,7 @@ export function addRange(
 
 /** One entry for each partition, with merged ranges in ascending order, as the cluster requires. */
 export function combined(all: readonly PartitionAcknowledgements[]): PartitionAcknowledgements[] {
-  return [...groupBy(all, ({ at }) => at.key).values()].map((list) => {
+  return [...Map.groupBy(all, ({ at }) => at.key).values()].map((list) => {
     const ranges: AcknowledgedRange[] = [];
     const sorted = list.flatMap((each) => each.ranges).sort((a, b) => a.firstOffset - b.firstOffset);
     for (const each of sorted) addRange(ranges, each.firstOffset, each.lastOffset, each.type, each.details);
@@ -77,7 +77,7 @@ export function combined(all: readonly PartitionAcknowledgements[]): PartitionAc
 
 /** The `topics` of a ShareFetch or ShareAcknowledge request. */
 export function requestTopics(all: readonly PartitionAcknowledgements[]) {
-  return [...groupBy(all, ({ at }) => at.topicId)].map(([topicId, list]) => ({
+  return [...Map.groupBy(all, ({ at }) => at.topicId)].map(([topicId, list]) => ({
     topicId,
     partitions: list.map(({ at, ranges, reclaim }) => ({
       reclaims: reclaim !== undefined,

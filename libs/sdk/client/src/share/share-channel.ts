@@ -1,6 +1,6 @@
 // The wire side of a share session with one broker: its connection, its epoch and its partitions. The broker releases
 // the records of a session when its connection closes, so a session never changes its connection. Source: KIP-932.
-import { groupBy, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import type { ShareAcknowledgeResponse, ShareFetchResponse } from "@moldau/protocol";
 import type { Call, RequestFor } from "../calls";
 import { check, KafkaClientError } from "../client-error";
@@ -93,7 +93,7 @@ export class ShareChannel {
       batchSize: maxRecords,
       shareAcquireMode: terms.isRecordLimit ? 1 : 0,
       topics: requestTopics([...named.values()]),
-      forgottenTopicsData: [...groupBy(forgotten, ({ topicId }) => topicId)].map(([topicId, list]) => ({
+      forgottenTopicsData: [...Map.groupBy(forgotten, ({ topicId }) => topicId)].map(([topicId, list]) => ({
         topicId,
         partitions: list.map(({ partition }) => partition),
       })),

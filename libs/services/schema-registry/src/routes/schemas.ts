@@ -1,6 +1,5 @@
 // The routes under /schemas, which find schemas by id or GUID, or list them. The "holders" of an id are the subject versions
 // that have it. Source: SchemasResource.java.
-import { groupBy } from "@moldau/base";
 import {
   Code,
   contextOf,
@@ -116,7 +115,7 @@ async function aliasesByTarget({ schemas: { settings }, permissions }: RequestCo
   const aliases = [...settings.configs.keys()].filter(
     (name) => hasPrefix(name, prefix) && settings.targetOf(name) !== name,
   );
-  return groupBy(await permissions.visible(aliases.sort()), (alias) => settings.targetOf(alias));
+  return Map.groupBy(await permissions.visible(aliases.sort()), (alias) => settings.targetOf(alias));
 }
 
 /** The associations to show with a subject; undefined if the parameters leave the subject out. */
@@ -125,7 +124,7 @@ function associationsWanted({ schemas, query }: RequestContext) {
   const resourceType = query.get("resourceType") ?? undefined;
   if (resourceType === undefined && types.length + lifecycles.length === 0) return () => [];
   const all = schemas.associations({ resourceType, associationTypes: types.length === 0 ? undefined : types });
-  const bySubject = groupBy(all, ({ subject }) => subject);
+  const bySubject = Map.groupBy(all, ({ subject }) => subject);
   return (subject: string) => {
     const own = bySubject.get(subject);
     if (own === undefined) return lifecycles.includes("NONE") ? [] : undefined;

@@ -1,7 +1,7 @@
 // Pull queries on a table that a persistent query materializes: each partition is read from the state store of the
 // server that has its active task.
 import { setTimeout as delay } from "node:timers/promises";
-import { backoffMs, groupBy, timerMs } from "@moldau/base";
+import { backoffMs, timerMs } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
 import { type Access, columnsOf, type Materialization } from "@moldau/sql";
@@ -140,7 +140,7 @@ function keysByPartition(
 ): Map<number, readonly Row[] | undefined> {
   if (keys === undefined || !materialization.isKeyRouted)
     return new Map(Array.from({ length: count }, (_, partition) => [partition, keys]));
-  return groupBy(keys, (key) => topology.queryMetadataForKey(materialization.store, key).partition);
+  return Map.groupBy(keys, (key) => topology.queryMetadataForKey(materialization.store, key).partition);
 }
 
 /** Reads a local partition, by `keys` or with a scan. A view that follows commits is read from a snapshot. */
