@@ -38,16 +38,16 @@ export async function runCluster({ options, api, servicesHost, command }: Launch
   } catch (error) {
     throw new UsageError((error as Error).message);
   }
-  // The API listens before the cluster starts. Its requests wait for the promise that `onStarted` resolves.
-  let onStarted: (remote: RemoteCluster) => void;
-  const listener = await listenForOperations(api, new Promise((resolve) => (onStarted = resolve)));
+  // The API listens before the cluster starts. Its requests wait for the start.
+  const started = Promise.withResolvers<RemoteCluster>();
+  const listener = await listenForOperations(api, started.promise);
   await using cluster = await startCluster(fromJson(testkit.options, options) as TestClusterOptions);
   if (servicesHost !== undefined) await forwardServices(cluster, servicesHost);
 
   const apiUrl = `http://${formatAddress(reachable(api.host), listener.port)}`;
   // A command that stops the cluster still has to finish, and to return its status.
   const remote = new RemoteCluster(hasCommand ? cluster : endingAtStop(cluster, lifetime), apiUrl);
-  onStarted!(remote);
+  started.resolve(remote);
   try {
     const environment = { ...callersEnvironment, ...environmentOf(cluster, apiUrl) };
     if (hasCommand) return await runCommand(command, environment, { lifetime, cleanup });

@@ -45,9 +45,7 @@ export async function invite(
   const [signer] = authority.certificate.split(/(?<=-----END CERTIFICATE-----\n?)/);
   let failures = 0;
   let isUsed = false;
-  let accept!: (address: string) => void;
-  let fail!: (error: Error) => void;
-  const outcome = new Promise<string>((resolve, reject) => ([accept, fail] = [resolve, reject]));
+  const { promise: outcome, resolve: accept, reject: fail } = Promise.withResolvers<string>();
   outcome.catch(() => undefined);
 
   const server = createServer(

@@ -72,12 +72,11 @@ export class Supervisor {
   private nextStatusId = 1;
   private stopDeadlineMs = 0;
   private stopping = false;
-  private refuse!: (error: Error) => void;
+  private readonly refusal = Promise.withResolvers<never>();
   /** Rejects when a child rejects its configuration or data (exit status 2), since a restart would not help. */
-  readonly refused: Promise<never>;
+  readonly refused: Promise<never> = this.refusal.promise;
 
   constructor(private readonly options: SupervisorOptions) {
-    this.refused = new Promise((_, reject) => (this.refuse = reject));
     this.refused.catch(() => undefined);
     this.children = options.plans.map((plan) => ({
       plan,
@@ -151,7 +150,7 @@ export class Supervisor {
     const how = signal ? `was terminated by ${signal}` : `exited with status ${code}`;
     const log = this.logFile(child);
     if (code === EXIT_REFUSED) {
-      this.refuse(new UsageError(reason || `${child.name} ${how}; see ${log}`));
+      this.refusal.reject(new UsageError(reason || `${child.name} ${how}; see ${log}`));
       return;
     }
     if (this.options.restart === "never") {

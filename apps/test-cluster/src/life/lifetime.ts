@@ -3,18 +3,17 @@ import { watchCallers } from "./callers";
 
 /** Decides when a test cluster ends: at a signal, when its caller is gone, when its input closes, or on request. */
 export class Lifetime {
+  readonly #end = Promise.withResolvers<NodeJS.Signals | undefined>();
   /** Resolves to the signal, if one has ended it. */
-  readonly ended: Promise<NodeJS.Signals | undefined>;
-  #resolve!: (signal: NodeJS.Signals | undefined) => void;
+  readonly ended: Promise<NodeJS.Signals | undefined> = this.#end.promise;
   readonly #ownsInput: boolean;
   readonly #signals = new Set<NodeJS.Signals>(["SIGINT", "SIGTERM", "SIGHUP"]);
 
   constructor({ ownsInput }: { ownsInput: boolean }) {
-    this.ended = new Promise((resolve) => (this.#resolve = resolve));
     this.#ownsInput = ownsInput && isPipe(0);
     for (const signal of this.#signals) {
       process.on(signal, () => {
-        if (this.#signals.has(signal)) this.#resolve(signal);
+        if (this.#signals.has(signal)) this.#end.resolve(signal);
       });
     }
     watchCallers(() => this.end());
@@ -23,7 +22,7 @@ export class Lifetime {
   }
 
   end(): void {
-    this.#resolve(undefined);
+    this.#end.resolve(undefined);
   }
 
   ignore(signal: NodeJS.Signals): void {

@@ -159,9 +159,8 @@ class Host implements RunningHost {
   /** In a process without an observer: the metadata of its controller, as of the last time that it was active. */
   private controllerImage: MetadataImage | undefined;
   private failed = false;
-  private rejectStart: (error: Error) => void = () => undefined;
   /** Rejects at the first fatal error, so that no role's start waits for a role that has failed. */
-  private readonly failure = new Promise<never>((_, reject) => (this.rejectStart = reject));
+  private readonly failure = Promise.withResolvers<never>();
   private stopping: Promise<void> | undefined;
   /** Why some roles do not run yet; undefined when all have started. */
   private unfinishedStart: string | undefined = STARTING;
@@ -372,7 +371,7 @@ class Host implements RunningHost {
       if (this.stopping !== undefined) await running.stop();
       else this.started.push({ nodeId: node.spec.nodeId, name, role: running });
     });
-    await Promise.race([Promise.all(starting), this.failure]);
+    await Promise.race([Promise.all(starting), this.failure.promise]);
   }
 
   private contextOf(node: ConfiguredNode, role: Role["name"], observer: MetadataObserver): HostContext {
@@ -426,7 +425,7 @@ class Host implements RunningHost {
     if (this.failed) return;
     this.failed = true;
     this.options.onFatal(error);
-    this.rejectStart(error);
+    this.failure.reject(error);
   }
 
   private async stopAll(): Promise<void> {

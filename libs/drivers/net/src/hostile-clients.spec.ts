@@ -1,6 +1,6 @@
 import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { framed } from "./frame-reader";
-import { Client, deferred, serve } from "./testing/serve";
+import { Client, serve } from "./testing/serve";
 
 useStallFreeTime();
 
@@ -181,7 +181,7 @@ describe("hostile clients", () => {
   });
 
   it("a large request behind one that waits is read when its turn comes", async () => {
-    const first = deferred<Uint8Array[] | null>();
+    const first = Promise.withResolvers<Uint8Array[] | null>();
     let taken = 0;
     const { port, server } = await serve({
       handle: (frame) => (taken++ === 0 ? first.promise : Promise.resolve([frame.subarray(0, 1)])),

@@ -1,16 +1,16 @@
 import { quietPeriod, simulateDelay, until, useStallFreeTime } from "@moldau/e2e-support";
 import { createKafkaServer } from "./kafka-server";
 import { framed } from "./frame-reader";
-import { Client, deferred, nextSweep, serve } from "./testing/serve";
+import { Client, nextSweep, serve } from "./testing/serve";
 
 useStallFreeTime();
 
 describe("requests and answers", () => {
   it("are handled one after the other, each when the one before it is answered", async () => {
-    const waiting: { text: string; answer: ReturnType<typeof deferred<Uint8Array[] | null>> }[] = [];
+    const waiting: { text: string; answer: ReturnType<typeof Promise.withResolvers<Uint8Array[] | null>> }[] = [];
     const { port } = await serve({
       handle: (frame) => {
-        const answer = deferred<Uint8Array[] | null>();
+        const answer = Promise.withResolvers<Uint8Array[] | null>();
         waiting.push({ text: Buffer.from(frame).toString(), answer });
         return answer.promise;
       },
@@ -35,11 +35,11 @@ describe("requests and answers", () => {
   });
 
   it("of one pipeline run concurrently, and wait for earlier requests outside it", async () => {
-    const waiting = new Map<string, ReturnType<typeof deferred<Uint8Array[] | null>>>();
+    const waiting = new Map<string, ReturnType<typeof Promise.withResolvers<Uint8Array[] | null>>>();
     const { port } = await serve({
       pipeline: (frame) => (frame[0] === "x".charCodeAt(0) ? undefined : frame[0]),
       handle: (frame) => {
-        const answer = deferred<Uint8Array[] | null>();
+        const answer = Promise.withResolvers<Uint8Array[] | null>();
         waiting.set(Buffer.from(frame).toString(), answer);
         return answer.promise;
       },
@@ -91,11 +91,11 @@ describe("requests and answers", () => {
   });
 
   it("that run concurrently are answered in their order, whichever is ready first", async () => {
-    const waiting = new Map<string, ReturnType<typeof deferred<Uint8Array[] | null>>>();
+    const waiting = new Map<string, ReturnType<typeof Promise.withResolvers<Uint8Array[] | null>>>();
     const { port } = await serve({
       pipeline: () => 0,
       handle: (frame) => {
-        const answer = deferred<Uint8Array[] | null>();
+        const answer = Promise.withResolvers<Uint8Array[] | null>();
         waiting.set(Buffer.from(frame).toString(), answer);
         return answer.promise;
       },
@@ -236,10 +236,10 @@ describe("ports", () => {
 });
 
 it("closing lets requests in flight finish, cuts off the rest and accepts no connection", async () => {
-  const answers: ReturnType<typeof deferred<Uint8Array[] | null>>[] = [];
+  const answers: ReturnType<typeof Promise.withResolvers<Uint8Array[] | null>>[] = [];
   const { server, port } = await serve({
     handle: () => {
-      const answer = deferred<Uint8Array[] | null>();
+      const answer = Promise.withResolvers<Uint8Array[] | null>();
       answers.push(answer);
       return answer.promise;
     },
@@ -299,13 +299,13 @@ describe("a connection that leaves", () => {
 
   it("does not wait for ever for a client that never pauses", async () => {
     const now = { ms: 0 };
-    const answers: ReturnType<typeof deferred<Uint8Array[] | null>>[] = [];
+    const answers: ReturnType<typeof Promise.withResolvers<Uint8Array[] | null>>[] = [];
     const { server, port } = await serve({
       monotonicMs: () => now.ms,
       sweepMs: 5,
       pipeline: () => 0,
       handle: () => {
-        answers.push(deferred());
+        answers.push(Promise.withResolvers());
         return answers.at(-1)!.promise;
       },
     });
@@ -327,12 +327,12 @@ describe("a connection that leaves", () => {
 
   it("waits for a slow answer, and notices meanwhile that the client is gone", async () => {
     const now = { ms: 0 };
-    const answers: ReturnType<typeof deferred<Uint8Array[] | null>>[] = [];
+    const answers: ReturnType<typeof Promise.withResolvers<Uint8Array[] | null>>[] = [];
     const { server, port } = await serve({
       monotonicMs: () => now.ms,
       sweepMs: 5,
       handle: () => {
-        answers.push(deferred());
+        answers.push(Promise.withResolvers());
         return answers.at(-1)!.promise;
       },
     });

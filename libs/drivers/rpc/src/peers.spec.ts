@@ -16,7 +16,7 @@ import { createServiceRegistry } from "./registry";
 import { type RpcServer } from "./server";
 import { PeerUnavailable, RemoteError, type CallContext } from "./service";
 import { append, offsetReply, peersTo, serve } from "./testing/served-peers";
-import { broker, context, controller, deferred } from "./testing/services";
+import { broker, context, controller } from "./testing/services";
 
 useStallFreeTime();
 
@@ -82,7 +82,7 @@ describe("a node in another process", () => {
   it("calls the implementation in the order of the calls and answers in any order", async () => {
     const services = createServiceRegistry();
     const order: number[] = [];
-    const first = deferred<AppendReply>();
+    const first = Promise.withResolvers<AppendReply>();
     services.offer(
       BrokerDefinition,
       broker({

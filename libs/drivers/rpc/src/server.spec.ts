@@ -3,7 +3,7 @@ import { connect as http2Connect, type Settings } from "node:http2";
 import { until, useStallFreeTime } from "@moldau/e2e-support";
 import { createServiceRegistry } from "./registry";
 import { append, offsetReply, peersTo, serve } from "./testing/served-peers";
-import { broker, context, deferred } from "./testing/services";
+import { broker, context } from "./testing/services";
 
 useStallFreeTime();
 
@@ -26,7 +26,7 @@ describe("the server", () => {
 
   it("lets calls finish when it stops, and refuses new ones as not sent", async () => {
     const services = createServiceRegistry();
-    const [early, reply] = [deferred<AppendReply>(), deferred<AppendReply>()];
+    const [early, reply] = [Promise.withResolvers<AppendReply>(), Promise.withResolvers<AppendReply>()];
     let arrived = 0;
     services.offer(BrokerDefinition, broker({ append: () => (arrived++ === 0 ? early : reply).promise }));
     const server = await serve(services);

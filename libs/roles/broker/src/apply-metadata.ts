@@ -75,8 +75,7 @@ export class MetadataApplier {
   #hasSetStraysAside = false;
   /** The metadata include this incarnation's registration; see `#checkRegistration`. */
   #isRegistered = false;
-  #onRegistered: () => void = () => undefined;
-  readonly #registered = new Promise<void>((resolve) => (this.#onRegistered = resolve));
+  readonly #registered = Promise.withResolvers<void>();
   #unsubscribe: (() => void) | undefined;
   #stopped = false;
   readonly #stopping = new AbortController();
@@ -85,7 +84,7 @@ export class MetadataApplier {
     this.#options = options;
     const { context, store, moves, isrChanges, metrics } = options;
     const { signal } = this.#stopping;
-    this.#placement = new LogPlacement({ context, store, moves, registered: this.#registered, signal });
+    this.#placement = new LogPlacement({ context, store, moves, registered: this.#registered.promise, signal });
     this.#host = {
       nodeId: context.nodeId,
       nowMs: () => context.clock.nowMs(),
@@ -166,7 +165,7 @@ export class MetadataApplier {
     const { nodeEpoch } = registration;
     if (this.#isRegistered || this.#stopped || nodeEpoch < 0 || context.observer.image.offset < nodeEpoch) return;
     this.#isRegistered = true;
-    this.#onRegistered();
+    this.#registered.resolve();
     for (const hosted of [...partitions.all()]) {
       const { topicId, partition } = hosted;
       const isReplica = context.observer.image.partition(topicId, partition)?.replicas.includes(context.nodeId);
@@ -240,7 +239,7 @@ export class MetadataApplier {
     const other = store.logByName(topic, partition);
     if (other?.topicId !== undefined && other.topicId !== topicId) {
       // The topic was deleted and created again while this broker was down, unless the metadata is older than the log.
-      await this.#registered;
+      await this.#registered.promise;
       if (this.#stopped || !context.observer.image.topicsById.has(topicId)) return;
       if (this.#options.acceptsOlderMetadata) await store.setAside(other.topicId, partition);
       else {

@@ -25,8 +25,7 @@ export async function openUnlessStandby(
   // Why the service is waiting; empty while it is not.
   let reason = "";
   let service: OpenService | undefined;
-  let fail!: (error: unknown) => void;
-  const failed = new Promise<never>((_, reject) => (fail = reject));
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => undefined);
 
   /**

@@ -80,8 +80,7 @@ export async function runService(
 /** Signals have the same meaning as for the roles. */
 function watchProcess(telemetry: OwnedTelemetry) {
   let state: "running" | "stopping" | "failed" = "running";
-  let end!: () => void;
-  const ended = new Promise<void>((resolve) => (end = resolve));
+  const { promise: ended, resolve: end } = Promise.withResolvers<void>();
   const stop = (signal: string): void => {
     // Supervisors repeat SIGTERM, but a second Ctrl-C is meant to end the process.
     if (state !== "running") return signal === "SIGINT" ? process.exit(130) : undefined;

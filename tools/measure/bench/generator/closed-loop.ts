@@ -21,8 +21,7 @@ export interface Load {
 
 /** Writes a batch to all partitions of a topic in turn until the time or the amount is reached and all requests are answered. */
 export async function produceAtPeak(topic: Topic, batch: Batch, plan: LanePlan, limits: Limits): Promise<Load> {
-  let give: (error: Error) => void = () => undefined;
-  const failure = new Promise<never>((_, reject) => (give = reject));
+  const { promise: failure, reject: give } = Promise.withResolvers<never>();
   failure.catch(() => undefined);
   const lanes = await openLanes(topic, batch, { ...plan, onFailure: (error) => give(error) });
   const sent = { batches: 0 };

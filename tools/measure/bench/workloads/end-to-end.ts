@@ -28,8 +28,7 @@ export function peak(point: ProducePoint): (bench: Bench) => Promise<Outcome> {
       const onBatch = () => {
         if (++read >= expected) caughtUp();
       };
-      let fail: (error: Error) => void = () => undefined;
-      const failure = new Promise<never>((_, reject) => (fail = reject));
+      const { promise: failure, reject: fail } = Promise.withResolvers<never>();
       failure.catch(() => undefined);
       const consumer = await Consumer.open(topic, {
         connections: point.connections,
@@ -104,8 +103,7 @@ export function atRate(bench: Bench, point: ProducePoint, requestsPerSecond: num
     let read = 0;
     let recordFromMs = Infinity;
     let caughtUp: () => void = () => undefined;
-    let fail: (error: Error) => void = () => undefined;
-    const failure = new Promise<never>((_, reject) => (fail = reject));
+    const { promise: failure, reject: fail } = Promise.withResolvers<never>();
     failure.catch(() => undefined);
     const onBatch = (partition: number) => {
       const queue = due[partition]!;

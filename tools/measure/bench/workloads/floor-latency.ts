@@ -35,8 +35,7 @@ export async function passed(file: string, durationMs: number): Promise<Figures>
   const due: number[][] = Array.from({ length: PAIRS }, () => []);
   const payload = Buffer.alloc(chunk, "floor");
   const total = Math.round(((WARM_UP_MS + durationMs) * PASSED_PER_SECOND) / 1_000);
-  let done: () => void = () => undefined;
-  const all = new Promise<void>((resolve) => (done = resolve));
+  const { promise: all, resolve: done } = Promise.withResolvers<void>();
   let left = total;
   let recordFromMs = Infinity;
   const arriving = (pair: number) => {

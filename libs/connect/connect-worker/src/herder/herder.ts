@@ -36,17 +36,16 @@ export class Herder implements Services {
   readonly standbyGate: StandbyGate;
   readonly tasks = new LocalTasks(this);
   readonly leadership = new Leadership(this);
+  private readonly failure = Promise.withResolvers<never>();
   /** Rejects when the worker cannot continue. */
-  readonly failed: Promise<never>;
+  readonly failed: Promise<never> = this.failure.promise;
   readonly supervisors: Map<string, ConnectorSupervisor> = new Map();
   readonly repairs = new CopyRepairs(this);
-  private fail!: (error: Error) => void;
   private started: Promise<void> | undefined;
   private stopped: Promise<void> | undefined;
   private hadConnectors: boolean | undefined;
 
   constructor(readonly settings: WorkerSettings) {
-    this.failed = new Promise((_, reject) => (this.fail = reject));
     this.failed.catch(() => undefined);
     this.loggers = new Loggers(settings.log, settings.logLevel);
     this.log = this.loggers.create("moldau.connect.worker");
@@ -65,7 +64,7 @@ export class Herder implements Services {
       onConfigs: () => this.onConfigs(),
       onStatuses: () => this.onStatuses(),
       onEvent: (event: ConfigEvent) => this.onEvent(event),
-      onFailure: this.fail,
+      onFailure: this.failure.reject,
     };
     const groupListener = {
       claimedTasks: () => this.tasks.claimed(),
@@ -98,9 +97,9 @@ export class Herder implements Services {
       const { url, requiresAuthentication } = this.settings;
       if (requiresAuthentication) this.statusWriter.keep(StatusKey.worker(url), {});
       this.reportWork();
-      this.group.run().catch((error: Error) => this.fail(explained(error, this.settings)));
+      this.group.run().catch((error: Error) => this.failure.reject(explained(error, this.settings)));
     });
-    this.started.catch(this.fail);
+    this.started.catch(this.failure.reject);
     return this.started;
   }
 

@@ -79,8 +79,7 @@ export async function runUntilStopped(
   // These tune V8 and the allocator for a server. They affect only speed and memory.
   allocateYoung();
   returnFreeMemory();
-  let end!: (outcome: { reason: string; error?: Error }) => void;
-  const ended = new Promise<{ reason: string; error?: Error }>((resolve) => (end = resolve));
+  const { promise: ended, resolve: end } = Promise.withResolvers<{ reason: string; error?: Error }>();
   let ending = false;
   void ended.then(() => (ending = true));
   for (const signal of ["SIGINT", "SIGTERM"] as const) {

@@ -13,7 +13,6 @@ import { methodsOf, type Implementation, type Method } from "../method";
 import { controlFrame, headOf } from "./pipe";
 import { PipeResponder } from "./pipe-responder";
 import { MessageTooLong, type CallContext } from "../service";
-import { deferred } from "../testing/services";
 import { bytesOf, PipePair } from "../testing/pipe-pair";
 
 const [handle] = methodsOf(CoordinatorDefinition) as [Method];
@@ -34,7 +33,7 @@ function manual(): {
 } {
   const asked: { id: number; context: CallContext; answer(bytes: number): void }[] = [];
   const ask = (request: unknown, callContext: CallContext): Promise<KafkaAnswer> => {
-    const answer = deferred<KafkaAnswer>();
+    const answer = Promise.withResolvers<KafkaAnswer>();
     asked.push({
       id: (request as KafkaCall).apiKey,
       context: callContext,

@@ -79,14 +79,3 @@ function unused(): Promise<never> {
 export function context(part: Partial<CallContext> = {}): CallContext {
   return { traceparent: "", deadlineMs: 30_000, callerNodeId: -1, ...part };
 }
-
-/** A promise that is settled from outside. */
-export function deferred<T>(): { promise: Promise<T>; resolve(value: T): void; reject(error: Error): void } {
-  let resolve!: (value: T) => void;
-  let reject!: (error: Error) => void;
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  return { promise, resolve, reject };
-}

@@ -173,8 +173,8 @@ export class SegmentList {
       await rename(FileSuffix.cleaned, FileSuffix.swap);
       await disk.syncDirectory(this.#path);
       // From here on readers use the new segment, and wait until its files have their final names.
-      let swapped = (): void => undefined;
-      cleaned.swapping = new Promise((resolve) => (swapped = resolve));
+      const { promise: swapping, resolve: swapped } = Promise.withResolvers<void>();
+      cleaned.swapping = swapping;
       const first = this.#all.indexOf(sources[0]!);
       assert(
         sources.every((source, i) => this.#all[first + i] === source),

@@ -96,8 +96,7 @@ export class MarkerSender {
   async write(transaction: DecidedTransaction, signal: AbortSignal): Promise<void> {
     const { partitions } = transaction;
     if (partitions.length === 0 || signal.aborted) return;
-    let done = (): void => undefined;
-    const written = new Promise<void>((resolve) => (done = resolve));
+    const { promise: written, resolve: done } = Promise.withResolvers<void>();
     const job: Job = { transaction, left: partitions.length, signal, done };
     onAbort(signal, done);
     for (const [at, { topic, partition }] of partitions.entries()) {

@@ -96,8 +96,8 @@ class ProduceCall implements Delivery<ResponseFrame> {
     const { call, gateway } = this;
     const { client } = call;
     const earlier = client.routing;
-    let endRouting!: () => void;
-    const routing = (client.routing = new Promise<void>((resolve) => (endRouting = resolve)));
+    const { promise: routing, resolve: endRouting } = Promise.withResolvers<void>();
+    client.routing = routing;
     try {
       if (earlier !== undefined) await earlier;
       const held = gateway.mirrors.holdOf(this.#request);

@@ -19,8 +19,7 @@ export interface StartupGate {
 export function startupGate(gateway: Gateway): StartupGate {
   const { observer, nodeId } = gateway.context;
   let isOpen = false;
-  let open: () => void = () => undefined;
-  const opened = new Promise<void>((resolve) => (open = resolve));
+  const { promise: opened, resolve: open } = Promise.withResolvers<void>();
   const look = (): void => {
     if (isOpen || !seesOwnRegistration(gateway.context)) return;
     if (gateway.image.brokers.get(nodeId)?.fenced !== false || gateway.endpoints.all().length === 0) return;

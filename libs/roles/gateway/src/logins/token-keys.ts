@@ -35,8 +35,7 @@ const UNKNOWN_KEY_PAUSE_MS = 10_000;
 export class TokenKeys {
   private keys: readonly VerificationKey[] | undefined;
   private fetching: Promise<void> | undefined;
-  private resolveFirstKeys: () => void = () => undefined;
-  private readonly firstKeys = new Promise<void>((resolve) => (this.resolveFirstKeys = resolve));
+  private readonly firstKeys = Promise.withResolvers<void>();
   private timer: NodeJS.Timeout | undefined;
   private failures = 0;
   private fetchStartedMs = -Infinity;
@@ -52,7 +51,7 @@ export class TokenKeys {
    * fetch may have
    */
   async hasSigned(token: SignedToken): Promise<boolean> {
-    if (this.keys === undefined) await this.waitFor(this.firstKeys);
+    if (this.keys === undefined) await this.waitFor(this.firstKeys.promise);
     let found = await this.check(token);
     const { clock } = this.options;
     if (found === "unknown key" && clock.monotonicMs() - this.fetchStartedMs >= UNKNOWN_KEY_PAUSE_MS)
@@ -96,7 +95,7 @@ export class TokenKeys {
       if (this.keys.length === 0)
         log.warn({ url: url.href }, "the key set has no signing key: all tokens are rejected");
       this.failures = 0;
-      this.resolveFirstKeys();
+      this.firstKeys.resolve();
     } catch (error) {
       if (signal.aborted) return;
       nextMs = backoffMs({ firstMs: retryMs, maxMs: retryMsMax }, this.failures++, Math.random());

@@ -147,8 +147,7 @@ export class Mirrors {
 }
 
 function beginHold() {
-  let resolve!: () => void;
-  const ended = new Promise<void>((done) => (resolve = done));
+  const { promise: ended, resolve } = Promise.withResolvers<void>();
   const end = (): void => {
     clearTimeout(timer);
     hold.isOver = true;

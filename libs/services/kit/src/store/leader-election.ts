@@ -41,11 +41,11 @@ export class LeaderElection {
   readonly sessionTimeoutMs: number;
   /** Notified after each election, and after each failure to take part in one. */
   readonly changed = new Condition();
+  private readonly ending = Promise.withResolvers<void>();
   /** Rejects when the group rejects this node. */
-  readonly ended: Promise<void>;
+  readonly ended: Promise<void> = this.ending.promise;
   private readonly protocol: ElectionProtocol;
   private member: GroupMember | undefined;
-  private end!: (ended: Promise<void>) => void;
   private hasLeft = false;
   private wasLeader = false;
 
@@ -53,7 +53,6 @@ export class LeaderElection {
     this.url = options.url;
     this.sessionTimeoutMs = options.sessionTimeoutMs;
     this.protocol = options.protocol ?? stickyElection;
-    this.ended = new Promise((resolve) => (this.end = resolve));
     if (!options.isDeferred) this.join();
   }
 
@@ -92,7 +91,7 @@ export class LeaderElection {
       if (!(error instanceof KafkaClientError) || error.code !== KafkaError.FENCED_INSTANCE_ID) throw error;
       throw new Error(`another node advertises ${url}, too; give each node its own URL (--advertise, host.name)`);
     });
-    this.end(ended);
+    this.ending.resolve(ended);
   }
 
   /** False if there is a leader, or a known reason why there is none. */

@@ -28,10 +28,10 @@ const QUEUED_CHANGES_MAX = 10_000;
  */
 export class TopicStore<Key extends string> {
   readonly admin: Admin;
+  private readonly failure = Promise.withResolvers<never>();
   /** Rejects when the node cannot continue: a topic is unreadable, or the group has rejected the node. */
-  readonly failed: Promise<never>;
+  readonly failed: Promise<never> = this.failure.promise;
   election!: LeaderElection;
-  private fail!: (error: unknown) => void;
   private readonly createError: CreateError;
   private readonly topics = new Map<Key, Promise<CompactedTopic>>();
   /** For each topic, the term in which this node, as the leader, read it to its end. */
@@ -48,7 +48,6 @@ export class TopicStore<Key extends string> {
   private constructor(private readonly options: TopicStoreOptions<Key>) {
     this.admin = createAdmin(options.client);
     this.createError = options.createError ?? createHttpError;
-    this.failed = new Promise((_, reject) => (this.fail = reject));
     this.failed.catch(() => undefined);
   }
 
@@ -68,7 +67,7 @@ export class TopicStore<Key extends string> {
         await options.onRevoked?.();
       },
     });
-    store.election.ended.catch(store.fail);
+    store.election.ended.catch(store.failure.reject);
     return store;
   }
 
@@ -188,7 +187,7 @@ export class TopicStore<Key extends string> {
       });
       this.topics.set(key, opened);
       opened.then(
-        ({ ended }) => ended.catch(this.fail),
+        ({ ended }) => ended.catch(this.failure.reject),
         () => this.topics.delete(key),
       );
     }

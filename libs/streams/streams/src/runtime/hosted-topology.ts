@@ -46,9 +46,9 @@ export class HostedTopology {
   readonly stopped: Promise<void>;
   /** Settles like `stopped`, but never rejects. */
   readonly finished: Promise<void>;
-  private readonly finishing = deferred();
-  private readonly starting = deferred();
-  private readonly stopping = deferred();
+  private readonly finishing = Promise.withResolvers<void>();
+  private readonly starting = Promise.withResolvers<void>();
+  private readonly stopping = Promise.withResolvers<void>();
   private hasRun = false;
   private readonly samples: { atMs: number; processed: number }[] = [];
 
@@ -167,10 +167,4 @@ export function emitWarning(listener: ((warning: StreamsWarning) => void) | unde
     process.emitWarning(`onWarning threw ${String(error)}`, { type: "StreamsWarning", code: "LISTENER" });
   }
   process.emitWarning(`${applicationId}: ${message}`, { type: "StreamsWarning", code });
-}
-
-function deferred(): { promise: Promise<void>; resolve(): void; reject(error: Error): void } {
-  let settle!: { resolve(): void; reject(error: Error): void };
-  const promise = new Promise<void>((resolve, reject) => (settle = { resolve, reject }));
-  return { promise, ...settle };
 }
