@@ -26,7 +26,7 @@ const clusters = new Clusters({ dir, say });
 const args = process.argv.slice(2);
 const isPartial = args.length > 0;
 const names = Object.keys(leftOut.tests);
-const escaped = names.map((name) => name.replace(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
+const escaped = names.map(RegExp.escape);
 const jest = spawn(
   process.execPath,
   [

@@ -32,11 +32,7 @@ export function missingLine(shown: readonly string[], output: string): string | 
   const plain = (line: string): string => line.trim().replace(/\s+/g, " ");
   const rest = output.split("\n").map(plain);
   return shown.find((line) => {
-    const pattern = new RegExp(
-      `^${plain(line)
-        .replace(/[^\w…]/g, "\\$&")
-        .replaceAll("…", ".*")}$`,
-    );
+    const pattern = new RegExp(`^${plain(line).split("…").map(RegExp.escape).join(".*")}$`);
     return rest.splice(0, rest.findIndex((each) => pattern.test(each)) + 1).length === 0;
   });
 }

@@ -16,7 +16,7 @@ export interface Selection {
 /** @throws BackupError if a wanted name matches nothing: a typing error must not pass for a backup */
 export function selectTopics<T extends { name: string }>(all: readonly T[], selection: Selection, where: string): T[] {
   const matching = (pattern: string): T[] => {
-    const expression = new RegExp(`^${pattern.replace(/[^\w*]/g, "\\$&").replace(/\*+/g, ".*")}$`);
+    const expression = new RegExp(`^${pattern.split(/\*+/).map(RegExp.escape).join(".*")}$`);
     return all.filter(({ name }) => expression.test(name));
   };
   const unmatched = selection.topics?.find((pattern) => matching(pattern).length === 0);

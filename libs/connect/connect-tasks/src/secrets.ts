@@ -46,7 +46,7 @@ export function redactor(secrets: readonly string[]): Redact {
     .filter((secret) => secret !== "")
     .sort((a, b) => b.length - a.length)
     .map((secret) => {
-      const literal = secret.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+      const literal = RegExp.escape(secret);
       return secret.length < DISTINCTIVE_LENGTH ? `(?<![A-Za-z0-9])${literal}(?![A-Za-z0-9])` : literal;
     });
   if (patterns.length === 0) return (text) => text;

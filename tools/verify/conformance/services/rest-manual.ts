@@ -17,7 +17,7 @@ export async function followRestManual(stage: Stage): Promise<Result[]> {
   const curl = `curl() { command curl -sS --fail --noproxy '*' -w '\\n' "$@"; }`;
   const lines = (await outputOf(`set -e; ${curl}\n${script}`, { REST: url })).split(/[\r\n]+/);
   return [...script.matchAll(/^# (.*)/gm)].map(([, name = ""]) => {
-    const pattern = new RegExp(`^${name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&").replaceAll("…", ".*")}$`);
+    const pattern = new RegExp(`^${name.split("…").map(RegExp.escape).join(".*")}$`);
     const at = lines.findIndex((line) => pattern.test(line));
     lines.splice(0, at + 1);
     return at < 0 ? { name, outcome: "failed", detail: lines.join("\n") } : { name, outcome: "passed" };

@@ -83,7 +83,7 @@ export class TenantNames {
     if (invalid !== undefined) return topicNameProblem(invalid)!;
     // The prefix must begin a word and be followed by a name, unlike a tenant's name at the end of a sentence.
     this.#quoted ??= new RegExp(
-      `(?<![\\w.-]|User:)${prefix.replaceAll(".", "\\.")}(?!\\s|$)(?:${ESCAPE}(?=!*\\.{0,2}["']))?`,
+      `(?<![\\w.-]|User:)${RegExp.escape(prefix)}(?!\\s|$)(?:${ESCAPE}(?=!*\\.{0,2}["']))?`,
       "g",
     );
     return message

@@ -136,7 +136,7 @@ function parsing(returns: string, fromMs: (ms: number, micros: number | undefine
     if (!names.includes("YYYY") || new Set(names).size < names.length || names.some((name) => !PARSED.includes(name)))
       throw new ValueError(`the pattern must have YYYY, and can have ${PARSED.slice(1).join(", ")}`);
     const sources = parts.map((part, index) => {
-      if (typeof part === "string") return part.replace(/[$()*+.?[\\\]^{|}]/g, "\\$&");
+      if (typeof part === "string") return RegExp.escape(part);
       const width = WIDTHS[part.name.toUpperCase()] ?? 2;
       return typeof parts[index + 1] === "object" ? `(\\d{${width}})` : `(\\d{1,${width}})(?!\\d)`;
     });
