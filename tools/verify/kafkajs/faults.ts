@@ -63,7 +63,7 @@ export async function underFaults(
       rejected,
       lost: acknowledged.filter((value) => !stored.has(value)).length,
       duplicated: log.length - stored.size,
-      unconsumed: [...stored].filter((value) => !consumed.has(value)).length,
+      unconsumed: stored.difference(consumed).size,
     };
   } finally {
     isSending = false;

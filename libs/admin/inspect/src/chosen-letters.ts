@@ -26,7 +26,7 @@ export async function lettersOfJobs(
         found.set(id, { partition, start: offset, end: offset + 1, timestampMs });
     }
   }
-  const missing = [...wanted].filter((id) => !found.has(id)).slice(0, MISSING_LISTED);
+  const missing = [...wanted.difference(found)].slice(0, MISSING_LISTED);
   if (missing.length === 0) return [...found.values()].sort((a, b) => a.partition - b.partition || a.start - b.start);
   throw new RedriveError(`nothing was sent, because ${topic.name} has no failed job with the id ${missing.join(", ")}`);
 }

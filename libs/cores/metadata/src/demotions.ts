@@ -26,7 +26,7 @@ export function demotionRecords(image: Image, nodeId: NodeId, demotions: Demotio
   const { demoted } = storedDocuments.demotions;
   return [
     ...[...stored.keys()].filter((name) => !wanted.has(name)).map((name) => demoted.record(undefined, nodeId, name)),
-    ...[...wanted].filter((name) => !stored.has(name)).map((name) => demoted.record(true, nodeId, name)),
+    ...[...wanted.difference(stored)].map((name) => demoted.record(true, nodeId, name)),
   ];
 }
 

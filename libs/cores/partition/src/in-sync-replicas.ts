@@ -115,5 +115,5 @@ export function isrDifference(
   before: ReadonlySet<NodeId>,
   after: ReadonlySet<NodeId>,
 ): { shrank: boolean; expanded: boolean } {
-  return { shrank: [...before].some((id) => !after.has(id)), expanded: [...after].some((id) => !before.has(id)) };
+  return { shrank: !before.isSubsetOf(after), expanded: !after.isSubsetOf(before) };
 }

@@ -74,7 +74,7 @@ export class CallerPermissions {
   }
 
   private async lookUp(): Promise<void> {
-    const topics = [...this.wanted].filter((topic) => !this.known.has(topic));
+    const topics = [...this.wanted.difference(this.known)];
     this.wanted.clear();
     this.next = undefined;
     if (topics.length === 0) return;

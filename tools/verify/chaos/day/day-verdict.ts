@@ -88,7 +88,7 @@ function judgeGroup(files: readonly DayFile[], written: ReadonlySet<string>) {
     lastOfKey.set(lane, line.offset);
   }
   const unexplained = [...certain.values()].filter((count) => count > 1).length;
-  const missing = [...written].filter((at) => !certain.has(at)).length;
+  const missing = written.difference(certain).size;
   return { handled: certain.size, missing, repeated, unexplained, disordered };
 }
 

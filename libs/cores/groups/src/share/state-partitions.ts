@@ -92,7 +92,7 @@ export function endDelete(state: GroupState, { groupId, topicIds }: Ask<"shareEn
 function markInitializing(state: GroupState, group: ShareGroup, partitions: Assignment, step: Step): Assignment {
   const { initializing, initialized, deleting } = group.statePartitions;
   const missing = without(partitions, initialized);
-  const stillDeleting = new Set([...deleting].filter((topicId) => !missing.has(topicId)));
+  const stillDeleting = deleting.difference(missing);
   store(state, group, { initializing: union(initializing, missing), initialized, deleting: stillDeleting }, step);
   return missing;
 }

@@ -108,7 +108,7 @@ export class WorldMember {
         const wanted = new Set(
           topics.flatMap(({ topicId, partitions }) => (partitions ?? []).map((p) => `${nameOf(topicId ?? "")}-${p}`)),
         );
-        this.unacknowledged ||= wanted.size !== this.wanted.size || [...wanted].some((name) => !this.wanted.has(name));
+        this.unacknowledged ||= wanted.size !== this.wanted.size || !wanted.isSubsetOf(this.wanted);
         this.wanted = wanted;
       }
     } else this.abandon();

@@ -66,7 +66,7 @@ export function list(
   };
   step.answer("list", call, {
     errorCode: KafkaError.NONE,
-    unknownStateFilters: [...states].filter((name) => !transactionStateNames.has(name)),
+    unknownStateFilters: [...states.difference(transactionStateNames)],
     transactionStates: [...state.values()].filter(passes).map(({ transactionalId, value }) => ({
       transactionalId,
       producerId: value.producerId,

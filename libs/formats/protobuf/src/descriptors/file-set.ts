@@ -52,8 +52,5 @@ function importsOf({ file, used }: LinkedFile, schema: ProtobufSchema, budget: B
     budget.spend(imports.length);
     for (const each of imports) if (each.kind === "public") visible.add(each.path);
   }
-  return [
-    ...declared.values(),
-    ...[...used].filter((path) => !visible.has(path)).map((path): Import => ({ path, kind: "" })),
-  ];
+  return [...declared.values(), ...[...used.difference(visible)].map((path): Import => ({ path, kind: "" }))];
 }

@@ -16,7 +16,7 @@ export class UnconfirmedGaps {
       for (const offset of offsets)
         if (!after.get(nodeId)?.includes(offset)) this.#lost.push({ topic, nodeId, offset });
     const still = this.#confirmed(topic, after);
-    const added = [...formerly].filter((offset) => !still.has(offset));
+    const added = [...formerly.difference(still)];
     if (added.length > 0) this.offsets.set(topic, [...(this.offsets.get(topic) ?? []), ...added]);
   }
 

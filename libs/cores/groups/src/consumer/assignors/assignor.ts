@@ -34,7 +34,7 @@ export function haveSameSubscription(members: readonly AssignorMember[]): boolea
   if (first === undefined) return true;
   return members.every(({ topicIds }) => {
     if (topicIds === first.topicIds) return true;
-    return topicIds.size === first.topicIds.size && [...topicIds].every((id) => first.topicIds.has(id));
+    return topicIds.size === first.topicIds.size && topicIds.isSubsetOf(first.topicIds);
   });
 }
 

@@ -28,7 +28,7 @@ const PICKS_ROW = /^(?:FIRST|LAST|NTH)_VALUE$/;
 export function completed(own: readonly SortKey[], order: readonly SortKey[]): readonly SortKey[] {
   const idsOf = (keys: readonly SortKey[]) => new Set(keys.map(({ expression }) => idOf(expression)));
   const [ownIds, inheritedIds] = [idsOf(own), idsOf(order)];
-  if (![...ownIds].every((id) => inheritedIds.has(id))) return own;
+  if (!ownIds.isSubsetOf(inheritedIds)) return own;
   const others = order.filter(({ expression }) => !ownIds.has(idOf(expression)));
   return [...own, ...others.map((key) => ({ ...key, isInherited: true as const }))];
 }
