@@ -81,15 +81,11 @@ async function waitForBrokers(count: number, timeoutMs: number, options: KafkaOp
   const { createAdmin, optionsFromProperties } = await import("@moldau/client");
   const bootstrap = servers.split(",").map((server) => server.trim().replace(/^\w+:\/\//, ""));
   const security = await optionsFromProperties(properties);
-  const admin = createAdmin({ ...security, bootstrap, timeoutMs: Math.min(ATTEMPT_MS, timeoutMs) });
-  try {
-    await retry(timeoutMs, async () => {
-      const { nodes } = await admin.describeCluster();
-      if (nodes.length < count) throw new Error(`the cluster has ${nodes.length} of ${count} brokers`);
-    });
-  } finally {
-    await admin.close();
-  }
+  await using admin = createAdmin({ ...security, bootstrap, timeoutMs: Math.min(ATTEMPT_MS, timeoutMs) });
+  await retry(timeoutMs, async () => {
+    const { nodes } = await admin.describeCluster();
+    if (nodes.length < count) throw new Error(`the cluster has ${nodes.length} of ${count} brokers`);
+  });
 }
 
 function waitForUrl(url: string, timeoutMs: number): Promise<void> {

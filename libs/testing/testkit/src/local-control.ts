@@ -164,14 +164,10 @@ export class LocalControl implements ClusterControl {
   }
 
   async #prepare(facts: ClusterFacts, security: Security): Promise<void> {
-    const admin = ownAdmin(facts, this.options.readyMs ?? READY_MS);
-    try {
-      if (this.options.sasl) await createScramUsers(admin, security);
-      // The first request for a group creates the offsets topic. A test may want a cluster that cannot store offsets.
-      if (this.options.offsetsTopic) await admin.committedOffsets("").catch(() => undefined);
-    } finally {
-      await admin.close();
-    }
+    await using admin = ownAdmin(facts, this.options.readyMs ?? READY_MS);
+    if (this.options.sasl) await createScramUsers(admin, security);
+    // The first request for a group creates the offsets topic. A test may want a cluster that cannot store offsets.
+    if (this.options.offsetsTopic) await admin.committedOffsets("").catch(() => undefined);
   }
 
   /**

@@ -99,15 +99,11 @@ export class Fixture {
     const [end] = (
       await this.admin.listOffsets([{ topic, partition: 0 }], "latest", { isolation: "read_committed" })
     ).values();
-    const consumer = createConsumer({ ...this.client, isolation: "read_committed" });
-    try {
-      await consumer.assign([{ topic, partition: 0, offset: 0 }]);
-      const records: IncomingRecord[] = [];
-      while (consumer.assignment()[0]!.position < end!) records.push(...(await consumer.poll(20)));
-      return records;
-    } finally {
-      await consumer.close();
-    }
+    await using consumer = createConsumer({ ...this.client, isolation: "read_committed" });
+    await consumer.assign([{ topic, partition: 0, offset: 0 }]);
+    const records: IncomingRecord[] = [];
+    while (consumer.assignment()[0]!.position < end!) records.push(...(await consumer.poll(20)));
+    return records;
   }
 
   async numbers(topic: string): Promise<number[]> {

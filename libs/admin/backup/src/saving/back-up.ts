@@ -59,17 +59,11 @@ const SCHEMA_TOPICS = /schemas|^_dek_registry_keys$/;
 
 /** Adds a snapshot of the cluster to the store, and copies only the records that the store lacks. */
 export async function backUp(store: ObjectStore, options: BackupOptions): Promise<SnapshotSummary & Copied> {
-  const admin = createAdmin(options.client);
-  try {
-    for (;;) {
-      const added = await addSnapshot(admin, store, options);
-      if (added) return added;
-      options.onWarning?.(
-        `another backup to ${store.location} finished first, so this one continued from its snapshot`,
-      );
-    }
-  } finally {
-    await admin.close();
+  await using admin = createAdmin(options.client);
+  for (;;) {
+    const added = await addSnapshot(admin, store, options);
+    if (added) return added;
+    options.onWarning?.(`another backup to ${store.location} finished first, so this one continued from its snapshot`);
   }
 }
 

@@ -10,7 +10,7 @@ import type { ThreadServices } from "../thread/scope";
  */
 export async function writingClusterOf({ client, configTopic }: ThreadServices): Promise<WritingCluster | undefined> {
   if (configTopic === undefined) return undefined;
-  const admin = createAdmin(client);
+  await using admin = createAdmin(client);
   const ask = async () => {
     const { term } = await admin.mirror({ action: "check", topic: configTopic });
     return { clusterId: (await admin.describeCluster()).clusterId, sinceMs: 0, replaces: [], ...term };
@@ -21,7 +21,5 @@ export async function writingClusterOf({ client, configTopic }: ThreadServices):
     const { UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED } = KafkaError;
     if (hasCode(error, UNSUPPORTED_VERSION, CLUSTER_AUTHORIZATION_FAILED)) return undefined;
     throw error;
-  } finally {
-    await admin.close();
   }
 }

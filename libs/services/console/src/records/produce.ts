@@ -41,11 +41,7 @@ export const recordWrites: Writers<"produce"> = {
         headers.map(async ({ name, value }) => ({ name, value: await convert(value, `the header ${name}`) })),
       ),
     };
-    const producer = createProducer(ctx.client);
-    try {
-      return await producer.send(record);
-    } finally {
-      await producer.close();
-    }
+    await using producer = createProducer(ctx.client);
+    return await producer.send(record);
   },
 };

@@ -27,12 +27,8 @@ export async function createTopics(
     records.map((record) => ({ ...(typeof record === "string" ? { value: record } : record), topic })),
   );
   if (records.length === 0) return;
-  const producer = createProducer(ownClientOptions(facts));
-  try {
-    await Promise.all(records.map((record) => producer.send(record)));
-  } finally {
-    await producer.close();
-  }
+  await using producer = createProducer(ownClientOptions(facts));
+  await Promise.all(records.map((record) => producer.send(record)));
 }
 
 export async function waitForRecords(
