@@ -1,4 +1,4 @@
-// Time zones, from the database of Intl.
+// Time zones, with the offsets of Temporal and the names of Intl.
 import { DAY_MS } from "../times";
 import { excerpt, ValueError } from "../value-error";
 
@@ -73,21 +73,35 @@ export function formatOffset(offsetMs: number, separator: string): string {
   return (offsetMs < 0 ? "-" : "+") + parts.join(separator);
 }
 
+/** Unlike Temporal, Intl accepts Java's IDs such as `CTT`, and rejects a timestamp in place of an ID. @throws ValueError */
+function standardIdOf(id: string): string {
+  try {
+    return new Intl.DateTimeFormat("en-US", { timeZone: id }).resolvedOptions().timeZone;
+  } catch {
+    throw new ValueError(`${excerpt(id)} is not a time zone such as UTC, +02:00 or Europe/Paris`);
+  }
+}
+
+function withinRange(instant: number): number {
+  return Math.max(-INSTANT_MAX, Math.min(INSTANT_MAX, Math.floor(instant)));
+}
+
 function region(id: string): Zone {
   const formats = new Map<string, Intl.DateTimeFormat>();
   const nameAt = (instant: number, locale: string, timeZoneName: "short" | "long" | "longOffset") => {
     const key = locale + timeZoneName;
     if (!formats.has(key)) formats.set(key, new Intl.DateTimeFormat(locale, { timeZone: id, timeZoneName }));
-    const parts = formats.get(key)!.formatToParts(Math.max(-INSTANT_MAX, Math.min(INSTANT_MAX, instant)));
+    const parts = formats.get(key)!.formatToParts(withinRange(instant));
     return parts.find(({ type }) => type === "timeZoneName")!.value;
   };
-  const lookUp = (instant: number) => parseOffset(nameAt(instant, "en-US", "longOffset").slice(3)) ?? 0;
-  try {
-    lookUp(0);
-  } catch {
-    throw new ValueError(`${excerpt(id)} is not a time zone such as UTC, +02:00 or Europe/Paris`);
-  }
-  // Intl takes microseconds for a look-up, so the offsets at the starts of recent days are kept.
+  const standardId = standardIdOf(id);
+  // Java has the zones of System V, and Temporal lacks them.
+  const lookUp = standardId.startsWith("SystemV/")
+    ? (instant: number) => parseOffset(nameAt(instant, "en-US", "longOffset").slice(3)) ?? 0
+    : (instant: number) =>
+        Temporal.Instant.fromEpochMilliseconds(withinRange(instant)).toZonedDateTimeISO(standardId).offsetNanoseconds /
+        1e6;
+  // A look-up takes microseconds, so the offsets at the starts of recent days are kept.
   const dayStarts = new Map<number, number>();
   const atStartOf = (day: number) => {
     if (dayStarts.size > 400) dayStarts.clear();

@@ -1,29 +1,25 @@
 // Finds the times that daylight saving time skips. A wall time is the reading of a local clock, in ms as if that were UTC.
 
-const DAY_MS = 86_400_000;
-
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-/** If the clocks skip the first wall time after `afterMs`, returns the moment of that change; otherwise Infinity. */
-export function changeThatSkips(nextWallTime: (afterMs: number) => number, timeZone: string, afterMs: number): number {
-  const wallMs = nextWallTime(afterMs + offsetMs(timeZone, afterMs));
-  if (wallMs === Infinity) return Infinity;
-  const oldOffsetMs = offsetMs(timeZone, wallMs - DAY_MS);
-  const newOffsetMs = offsetMs(timeZone, wallMs + DAY_MS);
-  let beforeMs = wallMs - newOffsetMs;
-  let changeMs = wallMs - oldOffsetMs;
-  if (beforeMs >= changeMs || offsetMs(timeZone, beforeMs) === offsetMs(timeZone, changeMs)) return Infinity;
-  while (changeMs - beforeMs > 1) {
-    const middleMs = Math.floor((beforeMs + changeMs) / 2);
-    if (offsetMs(timeZone, middleMs) === oldOffsetMs) beforeMs = middleMs;
-    else changeMs = middleMs;
-  }
-  return changeMs;
+/**
+ * Returns a function that finds the first wall time after `afterMs`. If the clocks skip that time, its result is the moment of
+ * their change, and otherwise Infinity.
+ */
+export function changesThatSkip(
+  nextWallTime: (afterMs: number) => number,
+  timeZone: string,
+): (afterMs: number) => number {
+  // Intl also accepts Java's IDs, such as ART. It has a standard ID for each, except for those of System V, which change at 02:00.
+  const zone = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
+  if (zone.startsWith("SystemV/")) return () => Infinity;
+  return (afterMs) => {
+    const wallMs = nextWallTime(afterMs + timeIn(zone, afterMs).offsetNanoseconds / 1e6);
+    if (wallMs === Infinity) return Infinity;
+    const wall = timeIn("UTC", wallMs).toPlainDateTime();
+    const earlier = wall.toZonedDateTime(zone, { disambiguation: "earlier" });
+    return earlier.toPlainDateTime().equals(wall) ? Infinity : earlier.getTimeZoneTransition("next")!.epochMilliseconds;
+  };
 }
 
-function offsetMs(timeZone: string, timeMs: number): number {
-  const format = formats.get(timeZone) ?? new Intl.DateTimeFormat("en", { timeZone, timeZoneName: "longOffset" });
-  formats.set(timeZone, format);
-  const [, sign = "+", hours = 0, minutes = 0] = /GMT([+-])(\d+):(\d+)/.exec(format.format(timeMs)) ?? [];
-  return (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+function timeIn(zone: string, timeMs: number): Temporal.ZonedDateTime {
+  return Temporal.Instant.fromEpochMilliseconds(Math.floor(timeMs)).toZonedDateTimeISO(zone);
 }

@@ -2,7 +2,7 @@
 import { BoundedMap } from "@moldau/base";
 import type * as croner from "croner";
 import type { ScheduleOptions } from "../api";
-import { changeThatSkips } from "./clock-changes";
+import { changesThatSkip } from "./clock-changes";
 
 /** The first occurrence after a time; Infinity if there is none. Unit: ms since the epoch. */
 export type NextOccurrence = (afterMs: number) => number;
@@ -63,8 +63,8 @@ function parse({ cron, timeZone }: Pick<Timing, "cron" | "timeZone">): NextOccur
   const pattern = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard" });
   const next = nextOf(pattern);
   if (!mayHaveFixedTimeInLastHour(cron)) return next;
-  const nextWallTime = nextOf(new Cron(cron, { utcOffset: 0 }));
-  return (afterMs) => Math.min(next(afterMs), changeThatSkips(nextWallTime, timeZone, afterMs));
+  const skippingChange = changesThatSkip(nextOf(new Cron(cron, { utcOffset: 0 })), timeZone);
+  return (afterMs) => Math.min(next(afterMs), skippingChange(afterMs));
 }
 
 function nextOf(pattern: croner.Cron): NextOccurrence {
