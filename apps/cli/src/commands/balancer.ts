@@ -47,7 +47,7 @@ export function balancerCommands(program: Command, session: Session): void {
 export async function balancerStatusOf(admin: Admin): Promise<BalancerStatus> {
   const status = await admin.describeBalancer();
   if (status !== undefined) return status;
-  throw new CliError("this cluster has no balancer: it is Apache Kafka or an earlier release; use moldau rebalance");
+  throw new CliError("this cluster has no balancer, because it is Apache Kafka; use moldau rebalance");
 }
 
 async function statusText(status: BalancerStatus, rowsMax: number): Promise<string> {

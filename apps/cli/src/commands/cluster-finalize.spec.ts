@@ -25,8 +25,8 @@ it("raises what the release supports, and leaves the quorum's own feature alone"
   expect(await levelsToRaise(clusterOf({ 1: 0 }))).toEqual([]);
 });
 
-it("names the nodes that still run an older release", async () => {
+it("names the nodes that lack a level", async () => {
   await expect(levelsToRaise(clusterOf({ 1: 2, 2: 1, 3: undefined }))).rejects.toThrow(
-    "2 nodes (2, 3) run an older release, without new.version 2",
+    "2 nodes (2, 3) do not support new.version 2",
   );
 });

@@ -21,7 +21,7 @@ export function clusterFinalize(parent: Command, session: Session): void {
       "after",
       examples([
         ["moldau cluster finalize --dry-run", "once every node runs the new release"],
-        ["moldau cluster finalize", "older releases can no longer join"],
+        ["moldau cluster finalize", "for example, after an import from Apache Kafka"],
       ]),
     )
     .action((options: { dryRun?: boolean }) => run(session, options.dryRun ?? false));
@@ -51,7 +51,7 @@ async function run(session: Session, dryRun: boolean): Promise<void> {
   });
 }
 
-/** @throws CliError if a node runs an older release */
+/** @throws CliError if a node does not support a level that another node supports */
 export async function levelsToRaise(admin: Admin): Promise<Change[]> {
   const { nodes } = await admin.describeCluster();
   const responses = await Promise.all(
@@ -72,7 +72,7 @@ export async function levelsToRaise(admin: Admin): Promise<Change[]> {
     if (older.length === 0) continue;
     const ids = older.map(({ nodeId }) => nodeId).join(", ");
     throw new CliError(
-      `${plural(older.length, "node")} (${ids}) ${older.length === 1 ? "runs" : "run"} an older release, without ${name} ${to}: upgrade every node first`,
+      `${plural(older.length, "node")} (${ids}) ${older.length === 1 ? "does" : "do"} not support ${name} ${to}: upgrade every node first`,
     );
   }
   return changes;

@@ -1,7 +1,6 @@
 // `moldau cluster health`. The scope `cluster` lets only the cluster itself decide the exit status. The scope `all` adds the
-// pipeline: the services, queries, connectors and queues that use it. MOLDAU_COMPATIBILITY (`usesFormerDefault`) keeps failed
-// workloads and open incidents from changing the status, for scripts that were written for earlier releases.
-import { usesFormerDefault, withNodeNames } from "@moldau/base";
+// pipeline: the services, queries, connectors and queues that use it.
+import { withNodeNames } from "@moldau/base";
 import { type HealthFinding, SERVICE_KINDS, type ServiceKind } from "@moldau/extensions";
 import { examineHealth, type Health, type HealthOptions } from "@moldau/inspect";
 import { type Command, Option } from "commander";
@@ -18,7 +17,6 @@ import {
   wholeNumber,
 } from "@moldau/admin-kit";
 import { foldKinds } from "@moldau/health";
-import { noteIncidentStatus } from "../cluster/incident-status";
 import { storageLine } from "../cluster/storage-text";
 import { pointToExplain } from "./explain";
 
@@ -69,11 +67,8 @@ function parseServices(text: string): ServiceKind[] {
 
 async function run(session: Session, options: Options): Promise<void> {
   // A failed connector must not hold up a rolling restart.
-  const coversAll = options.wait === undefined && !usesFormerDefault("failedWorkloadStatus", session.terminal.env);
-  const { wait, node: nodes, require: services, scope = coversAll ? "all" : "cluster" } = options;
-  const toleratesIncidents = usesFormerDefault("incidentStatus", session.terminal.env);
-  const examine = () =>
-    session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services, toleratesIncidents }));
+  const { wait, node: nodes, require: services, scope = wait === undefined ? "all" : "cluster" } = options;
+  const examine = () => session.withAdmin((admin) => examineHealth(admin, { scope, nodes, services }));
   const health = await (wait === undefined ? examine() : untilHealthy(session, examine, wait * 1000));
   // Node names are shown only on a terminal, because scripts read the ids from a pipe.
   const names = session.terminal.output.isTerminal ? health.nodeNames : [];
@@ -84,7 +79,6 @@ async function run(session: Session, options: Options): Promise<void> {
   await pointToExplain(session, findingsOf(health, [...health.problems, ...health.warnings]));
   const passes = scope === "cluster" ? isHealthyExceptForDenials(health) : health.status === "healthy";
   if (!passes) session.exitCode = 1;
-  if (scope === "all") await noteIncidentStatus(session, health);
 }
 
 /** Whether all problems are denied permissions. Waiting would not fix those, and the partitions are checked even without them. */

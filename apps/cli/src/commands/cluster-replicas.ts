@@ -16,7 +16,6 @@ const SILENCES: Record<ReplicaSilence, string> = {
   unregistered: "the broker is not registered",
   "no-response": "the broker has not responded",
   "disk-offline": "its log directory is offline",
-  "earlier-release": "the broker runs an earlier release",
 };
 
 export function clusterReplicas(parent: Command, session: Session): void {
@@ -44,8 +43,7 @@ export function clusterReplicas(parent: Command, session: Session): void {
         for (const topic of topics) await withTopic(admin, topic, () => admin.describeTopics([topic]));
         if (options.acknowledge) return acknowledge(session, admin, topics);
         const data = await admin.compareReplicas(topics);
-        if (data === undefined)
-          throw new CliError("the controller is Apache Kafka or an earlier release, which cannot compare replicas");
+        if (data === undefined) throw new CliError("the controller is Apache Kafka, which cannot compare replicas");
         await (options.stopWaiting ? elect(session, admin, topics) : session.print({ data, text: () => textOf(data) }));
       }),
     );
@@ -70,8 +68,7 @@ async function elect(session: Session, admin: Admin, topics: readonly string[]):
 
 async function acknowledge(session: Session, admin: Admin, topics: readonly string[]): Promise<void> {
   const data = await admin.acknowledgeLosses(topics);
-  if (data === undefined)
-    throw new CliError("the controller is Apache Kafka or an earlier release, which stores no losses");
+  if (data === undefined) throw new CliError("the controller is Apache Kafka, which stores no losses");
   const lines = data.map(
     (each) => `${partitionName(each)}: acknowledged the loss of offsets ${each.from}-${each.to - 1}`,
   );

@@ -94,8 +94,7 @@ async function progressOf(
       if (!usesBucket.has(topic) && leader >= 0) continue;
       const { upload, remote } = replica ?? {};
       let reason = remote?.error ?? undefined;
-      if (!replica) reason = "it has no leader";
-      else if (!upload) reason = "its leader runs an earlier release, which cannot upload on request";
+      if (!upload) reason = "it has no leader";
       else if (upload.isRunning) reason ??= "the upload is still running";
       else if (upload.missingOffsets > 0)
         reason ??= `${upload.missingOffsets} offsets wait for an open transaction, or for replicas`;

@@ -1,6 +1,6 @@
 // `moldau doctor` examines a cluster from a client's machine. It first tests the connections, then collects facts about the
 // cluster, and prints the findings that `diagnose` derives from them.
-import { formatAddress, usesFormerDefault } from "@moldau/base";
+import { formatAddress } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { assessHealth, readHealthFacts } from "@moldau/inspect";
 import type { Command } from "commander";
@@ -16,7 +16,6 @@ import {
 } from "@moldau/admin-kit";
 import { connectionFindings, diagnose, type DoctorFacts, foldKinds } from "@moldau/health";
 import type { Diagnosis } from "@moldau/problems";
-import { noteIncidentStatus } from "../cluster/incident-status";
 import { readProcessFacts } from "../cluster/process-facts";
 import { storageLine } from "../cluster/storage-text";
 import { pointToExplain } from "./explain";
@@ -53,7 +52,6 @@ async function run(session: Session, adminPorts: readonly string[]): Promise<voi
   if (findings.some(({ level }) => level !== "error")) {
     const facts = await session.withAdmin((admin) => examine(session, admin, adminPorts));
     findings.push(...diagnose(facts));
-    await noteIncidentStatus(session, facts.health);
   }
   if (findings.some(({ level }) => level === "error")) session.exitCode = 1;
   await session.print({ data: findings, text: () => foldKinds(findings).map(lineOf).join("\n") });
@@ -123,12 +121,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
       if (value) minInSync.set(name, Number(value));
     }),
   );
-  // MOLDAU_COMPATIBILITY can keep failed workloads and open incidents from counting as errors, as in earlier releases.
-  const health = assessHealth(facts, {
-    advises: true,
-    toleratesWorkloads: usesFormerDefault("failedWorkloadStatus", terminal.env),
-    toleratesIncidents: usesFormerDefault("incidentStatus", terminal.env),
-  });
+  const health = assessHealth(facts, { advises: true });
   const partitions = topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ topic: name, ...each })));
   return {
     health,

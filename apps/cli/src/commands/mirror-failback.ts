@@ -19,7 +19,6 @@ import {
   type Session,
   usageError,
 } from "@moldau/admin-kit";
-import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { MirrorSource, MirrorStatus } from "@moldau/extensions";
 import { hasEnded } from "@moldau/inspect";
@@ -170,13 +169,7 @@ async function takeBack(
   if (!hasEnded(before)) {
     await warnAboutDifferences(session, before);
     await step(session, "stopping the connectors and queries of the standby");
-    await requestMirror(standby, { action: "hand-back", name: former.name }).catch((error: unknown) => {
-      // A standby before release 0.6 does not know the action `hand-back`.
-      if (!hasCode(error, KafkaError.INVALID_REQUEST)) throw error;
-      throw new CliError(
-        `the standby needs release 0.6 for this command; or stop its services, run moldau mirror promote ${name} here, and moldau mirror standby ${former.name} there`,
-      );
-    });
+    await requestMirror(standby, { action: "hand-back", name: former.name });
     await untilServicesStop(run, former, interrupted);
     if (interrupted.aborted) return false;
     const after = await runPromotion(session, here, { before, flags, interrupted }).catch(async (error: unknown) => {

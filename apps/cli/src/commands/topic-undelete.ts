@@ -19,7 +19,7 @@ async function run(session: Session, name: string, id: string | undefined): Prom
     await session.withAdmin((admin) => admin.createTopic({ name, configs: { "moldau.undelete": id ?? "true" } }));
   } catch (error) {
     if (hasCode(error, KafkaError.INVALID_CONFIG))
-      throw new CliError("this cluster cannot undelete topics; that needs a later release of Moldau");
+      throw new CliError("this cluster cannot undelete topics, because it is Apache Kafka");
     if (!hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
     throw new CliError(
       `a topic named ${name} exists; if a client has created it again, stop that client and delete the new topic first`,

@@ -107,9 +107,7 @@ async function change(session: Session, change: WorkloadChange): Promise<void> {
 }
 
 function unsupported(): CliError {
-  return new CliError(
-    "this cluster stores no workloads; that needs Moldau 0.5 or later on its gateways and controllers",
-  );
+  return new CliError("this cluster stores no workloads, because it is Apache Kafka");
 }
 
 function titleOf({ kind, name }: WorkloadRecord): string {

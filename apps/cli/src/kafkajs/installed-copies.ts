@@ -37,9 +37,8 @@ export function findCopies(project: string): InstalledCopies {
     if (!markSeen(folder)) return;
     const manifest = readManifest(folder);
     if (!manifest) return;
-    if (manifest.name === "kafkajs" || manifest.name === "moldau-kafkajs") {
-      // The replacement from release 0.5.0 is named moldau-kafkajs, and lacks the field `moldau`.
-      const moldau = manifest.moldau ?? (manifest.name === "kafkajs" ? null : "0.5.0");
+    if (manifest.name === "kafkajs") {
+      const moldau = manifest.moldau ?? null;
       found.copies.push({ path: relative(root, folder), version: manifest.version ?? "", moldau });
     }
     if (needsVersion1(manifest)) found.dependentsOfVersion1.push(manifest.name ?? folder);

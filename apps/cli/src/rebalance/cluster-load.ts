@@ -25,7 +25,7 @@ export async function readClusterLoad(admin: Admin): Promise<ClusterLoad> {
     }
   }
   const leaving = new Map(reassignments.map(({ topic, partition, removing }) => [`${topic}-${partition}`, removing]));
-  // Earlier releases also list coordinators, which have no log directory.
+  // Only a node that reports a log directory can take replicas.
   const stores = new Set(logDirs.filter(({ dirs }) => dirs.length > 0).map(({ brokerId }) => brokerId));
   return {
     partitions: topics.flatMap(({ name: topic, partitions }) =>

@@ -4,8 +4,9 @@ import { clusterIdIn } from "@moldau/host";
 import { writeStandard } from "@moldau/telemetry";
 
 /**
- * Earlier releases split a data directory at its commas and stored the broker's logs in the resulting directories. Returns the `log.dirs`
- * with which such a cluster finds its records, and nothing for any other cluster.
+ * Releases 0.1 and 0.2 split a data directory at its commas and stored the broker's logs in the resulting directories. Returns the
+ * `log.dirs` with which such a cluster finds its records, and nothing for any other cluster. The directories are not moved, because
+ * they may also contain the user's own files.
  */
 export function scatteredLogs({ dataDir }: { dataDir: string }): [key: string, value: string][] {
   const intended = join(dataDir, "broker-1");

@@ -297,7 +297,6 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
     for (const folder of [run, join(dataDir, "log")]) mkdirSync(folder, { recursive: true });
     const lock = await nodeDisk.lock(run, "cluster");
     try {
-      await refuseNodesInUse(dataDir);
       // The pid files are for people and scripts. Those of an earlier cluster refer to processes that no longer exist.
       for (const name of readdirSync(run)) if (name.endsWith(".pid")) rmSync(join(run, name), { force: true });
       removeAddresses(dataDir);
@@ -323,18 +322,6 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
     throw new UsageError(
       `cannot use ${dataDir} as the data directory: ${(error as Error).message}; choose another one with --data`,
     );
-  }
-}
-
-/**
- * A cluster of an earlier release holds no lock on `run`, only on its brokers' directories. Those locks are tested before
- * anything starts, so that the controller of such a cluster is not disturbed.
- */
-async function refuseNodesInUse(dataDir: string): Promise<void> {
-  for (const name of readdirSync(dataDir)) {
-    const directory = join(dataDir, name);
-    if (name !== "run" && existsSync(join(directory, ".lock")))
-      await (await nodeDisk.lock(directory, "cluster")).release();
   }
 }
 

@@ -101,7 +101,7 @@ function* notePendingRepairs(layout: Layout, { repairAfterMs }: PlanSettings): S
 function reasonToDelayBalancing(layout: Layout, restarting: readonly Broker[]): string | undefined {
   if (restarting.length > 0) return `until ${named(restarting)} and the controller have been up for a while`;
   const silent = layout.targets.filter(({ state }) => state.directories === undefined);
-  if (silent.length > 0) return `for the load of ${named(silent)}; earlier releases do not report it`;
+  if (silent.length > 0) return `for the load of ${named(silent)}`;
   const goals = new Set(layout.reassigning.map(({ state }) => state.ownGoal));
   if (goals.has(undefined)) return "for an operator's reassignments";
   for (const { goal } of layout.moves) goals.add(goal);

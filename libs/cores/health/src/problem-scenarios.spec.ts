@@ -264,7 +264,7 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
   ],
   "nodes-missing": [{ down: [3], options: { nodes: [3] } }, started],
   "node-unresponsive": [missing("no response"), { missing: [] }],
-  "node-unreported": [missing("earlier release"), { missing: [] }],
+  "node-unreported": [missing("no listener"), { missing: [] }],
   "event-loop-busy": [{ process: { busyShareMin: 0.95 } }, { process: { busyShareMin: 0.5 } }],
   "series-omitted": [metric("moldau_metric_series_omitted", 7), metric("moldau_metric_series_omitted", 0)],
   "settings-differ": [
@@ -364,7 +364,7 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
   "workload-lacks-service": [lostWorker, worker()],
   "workload-service-stopped": [worker({ isStopped: true }), worker()],
   "workload-unreported": [
-    { ...lostWorker, ...missing("earlier release") },
+    { ...lostWorker, ...missing("no listener") },
     { ...worker(), missing: [] },
   ],
   "input-missing": [worker({}, { reads: ["mails"] }), withTopics({ mails: [1, 2] })],

@@ -13,7 +13,7 @@ export interface BucketPosition {
   /** Identifies the cluster that owns the bucket. Each restore starts a new generation. */
   readonly generation: number;
   readonly offset: number;
-  /** The random id of the controller's term. It is absent in states that earlier releases have uploaded. */
+  /** The random id of the controller's term. It is absent in states that release 0.3 has uploaded. */
   readonly term?: string | undefined;
 }
 

@@ -22,21 +22,12 @@ export function storedClientPlans(image: Pick<MetadataImage, "configs">): Readon
   return storedDocuments.gatewayPools.values(image);
 }
 
-export function clientPlanOf(image: Pick<MetadataImage, "configs" | "brokers">, pool: string): ClientPlan {
-  const plan = storedDocuments.gatewayPools.plan.read(image, poolMarker(pool));
-  return plan !== undefined && followsPlans(image, pool) ? plan : NO_CLIENT_PLAN;
+export function clientPlanOf(image: Pick<MetadataImage, "configs">, pool: string): ClientPlan {
+  return storedDocuments.gatewayPools.plan.read(image, poolMarker(pool)) ?? NO_CLIENT_PLAN;
 }
 
 export function clientPlanRecords(image: MetadataImage, pool: string, plan: ClientPlan | undefined): MetadataRecord[] {
   return storedDocuments.gatewayPools.plan.records(image, plan, poolMarker(pool));
-}
-
-/**
- * Whether all gateways of the pool understand plans. A gateway of an earlier release lacks the pool's marker and uses only the
- * hash, so no plan may apply while it runs.
- */
-function followsPlans(image: Pick<MetadataImage, "brokers">, pool: string): boolean {
-  return runningGateways(image, pool).every(({ endpoints }) => endpoints.has(poolMarker(pool)));
 }
 
 /** Whether a node is a gateway of the pool. A gateway with `SELF_MARKER` advertises only itself, and so belongs to no pool. */

@@ -49,7 +49,7 @@ export function clearReplicaDoubts(image: Image, id: PartitionId): MetadataRecor
 export function recordLossesOf(image: MetadataImage): RecordLoss[] {
   return recordLosses.ids(image).flatMap((key) => {
     const [topicId, index] = key.split(":") as [Uuid, string];
-    // The topic may be gone, because a controller of release 0.5 deletes a topic without removing its losses.
+    // The topic may be gone, in metadata where a controller of release 0.5 has deleted it without its losses.
     const topic = image.topicsById.get(topicId)?.name;
     if (topic === undefined) return [];
     return (recordLosses.ranges.read(image, key) ?? []).map((range) => ({ topic, partition: Number(index), ...range }));

@@ -20,7 +20,7 @@ export type {
 } from "./messages";
 export type { Progress } from "./leader/progress";
 export { areUnrelated, EMPTY_LOG, judgeSender, type LogIdentity } from "./history";
-export { type MajorityPlan, planMajority, strandedBrokers } from "./lost-majority";
+export { type MajorityPlan, planMajority, strandedBrokers, type VoterReport } from "./lost-majority";
 export { step, type RaftEvent } from "./raft";
 export { configurationOf, createRaft, defaultRaftSettings, snapshotMetadataAt } from "./state";
 export type {

@@ -1,7 +1,10 @@
+import { EMPTY_LOG } from "./history";
 import { planMajority, strandedBrokers, type VoterReport } from "./lost-majority";
 
 const intact = (nodeId: number, lastIndex = 9): VoterReport => {
-  return { nodeId, leaderId: -1, isRecovering: false, lastIndex, lastTerm: Math.min(lastIndex, 2) };
+  const identity =
+    lastIndex === 0 ? EMPTY_LOG : { hasData: true, historyId: "a", isMigrated: false, isCommitted: true };
+  return { nodeId, leaderId: -1, isRecovering: false, lastIndex, lastTerm: Math.min(lastIndex, 2), identity };
 };
 const empty = (nodeId: number): VoterReport => ({ ...intact(nodeId, 0), isRecovering: true });
 const plan = (count: number, reports: VoterReport[], lostIds: number[] = []) =>

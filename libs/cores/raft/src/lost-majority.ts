@@ -7,7 +7,7 @@
  * and count towards the majority.
  */
 import { NO_NODE, type NodeId } from "@moldau/base";
-import { areUnrelated, EMPTY_LOG, type LogIdentity } from "./history";
+import { areUnrelated, type LogIdentity } from "./history";
 
 export interface VoterReport {
   readonly nodeId: NodeId;
@@ -15,11 +15,8 @@ export interface VoterReport {
   readonly isRecovering: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /**
-   * Identifies the quorum that wrote the log (`history.ts`). Voters of release 0.6 do not report it, and then count as related
-   * to all others.
-   */
-  readonly identity?: LogIdentity | undefined;
+  /** Identifies the quorum that wrote the log (`history.ts`). */
+  readonly identity: LogIdentity;
 }
 
 export type MajorityPlan =
@@ -45,7 +42,7 @@ export interface MajorityFacts {
  * possible.
  */
 export function planMajority({ voterIds, reports, lostIds }: MajorityFacts): MajorityPlan {
-  const logs = reports.map(({ identity }) => identity ?? EMPTY_LOG);
+  const logs = reports.map(({ identity }) => identity);
   if (logs.some((one) => logs.some((other) => areUnrelated(one, other)))) return { kind: "different-histories" };
   const leader = reports.find(({ nodeId, leaderId }) => leaderId !== NO_NODE && leaderId === nodeId);
   if (leader !== undefined) return { kind: "has-leader", leaderId: leader.nodeId };
@@ -64,7 +61,7 @@ export function planMajority({ voterIds, reports, lostIds }: MajorityFacts): Maj
   return { kind: "reinstate", nodeIds: recovering.slice(0, lacking).map(({ nodeId }) => nodeId), source };
 }
 
-/** The newest entry that a broker has applied. Release 0.6 reports only its offset. */
+/** The newest entry that a broker has applied. A position that it has read from its disk may have only the offset. */
 export interface AppliedEntry {
   readonly nodeId: NodeId;
   readonly offset: number;
@@ -74,7 +71,7 @@ export interface AppliedEntry {
 
 /** The brokers that have applied an entry which `source` lacks, in ascending order. They reject the metadata of that log. */
 export function strandedBrokers(source: VoterReport, applied: readonly AppliedEntry[]): NodeId[] {
-  const kept = source.identity?.historyId;
+  const kept = source.identity.historyId;
   const isLacking = ({ offset, epoch = 0, historyId }: AppliedEntry) =>
     offset > source.lastIndex || epoch > source.lastTerm || Boolean(historyId && kept && historyId !== kept);
   return [...new Set(applied.filter(isLacking).map(({ nodeId }) => nodeId))].sort((a, b) => a - b);

@@ -11,7 +11,7 @@ export type MeasuredAmount = keyof typeof MEASURED_BY;
 /** An amount for each tenant. */
 export type Amounts = ReadonlyMap<string, number>;
 
-/** A node of an earlier release never reports, so a new ledger waits only this long for all nodes. */
+/** A new ledger waits only this long for all nodes, so that one whose reports fail does not suspend the limits. */
 const LEARNING_MS = 10_000;
 
 /** The active controller's record of each node's amounts. It is kept in memory, and rebuilt from reports after a failover. */

@@ -8,7 +8,7 @@ const WAIT_MS = 2_000;
 
 /**
  * Sends changes to the controller, and waits until this process's metadata shows them. It never rejects: the error is
- * REQUEST_TIMED_OUT if the outcome is unknown, and UNSUPPORTED_VERSION if the controller runs an earlier release.
+ * REQUEST_TIMED_OUT if the outcome is unknown, and UNKNOWN_SERVER_ERROR if the controller has failed at the request.
  */
 export async function storeWorkloadChanges(
   { peers, observer, nodeId }: Pick<RoleContext<"broker" | "gateway">, "peers" | "observer" | "nodeId">,
@@ -26,7 +26,7 @@ export async function storeWorkloadChanges(
     return { errorCode, errorMessage };
   } catch (error) {
     if (!(error instanceof RemoteError)) return unknown;
-    const errorMessage = `The controller does not store workloads: ${error.message}`;
-    return { errorCode: KafkaError.UNSUPPORTED_VERSION, errorMessage };
+    const errorMessage = `The controller has not stored the workloads: ${error.message}`;
+    return { errorCode: KafkaError.UNKNOWN_SERVER_ERROR, errorMessage };
   }
 }

@@ -255,7 +255,7 @@ function drawGateways(seed: number, profile: string): { advertise: "self" | "por
 }
 
 /**
- * Most seeds stream. In the others, some or all brokers only fetch, as older releases do; never in the profile `replication`. Small
+ * Most seeds stream. In the others, some or all brokers only fetch; never in the profile `replication`. Small
  * windows fill up within a run.
  */
 function streamConfig(seed: number, profile: string, nodeId: NodeId): [string, string][] {

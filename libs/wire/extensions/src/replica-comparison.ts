@@ -25,7 +25,7 @@ export interface ComparedLog {
 }
 
 /** Why a replica's log is unknown. */
-export type ReplicaSilence = "down" | "unregistered" | "no-response" | "disk-offline" | "earlier-release";
+export type ReplicaSilence = "down" | "unregistered" | "no-response" | "disk-offline";
 
 export interface ComparedReplica {
   brokerId: number;

@@ -6,7 +6,7 @@ export type GroupBounds = readonly [key: GroupKey, minKey: NumberKey | undefined
 
 /**
  * Why a changed key of a share group or streams group is out of bounds. Unlike in Kafka, a range applies only if the
- * node sets one of its two keys, because earlier releases accepted any value, and their scripts and backups contain such values.
+ * node sets one of its two keys, because release 0.7 and earlier releases accept any value, and their backups must restore.
  */
 export function boundsProblem(
   changed: ReadonlyMap<string, string>,

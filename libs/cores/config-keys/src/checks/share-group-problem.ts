@@ -23,7 +23,7 @@ const bounds: readonly GroupBounds[] = [
 
 /**
  * Returns why a group's share keys are out of bounds or contradict each other, or undefined if they may be set. Bounds apply
- * only to changed keys, because a group may still have values that an earlier release accepted without checks. Source:
+ * only to changed keys, because a group may still have values from before the node had its bounds. Source:
  * GroupConfig.validateValues.
  */
 export function shareGroupProblem(

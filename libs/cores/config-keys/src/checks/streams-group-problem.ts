@@ -13,7 +13,8 @@ const bounds: readonly GroupBounds[] = [
 
 /**
  * Why a group's streams keys are out of bounds or contradict each other; undefined if they may be set. Only changed keys
- * are checked, since earlier releases accepted any value. Source: GroupConfig.validateValues.
+ * are checked, because a group may still have values from before the node had its bounds.
+ * Source: GroupConfig.validateValues.
  */
 export function streamsGroupProblem(
   { values, changed }: { values: Values; changed: Values },

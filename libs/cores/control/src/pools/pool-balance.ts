@@ -60,8 +60,7 @@ export class PoolBalance {
   constructor(private readonly pool: string) {}
 
   /**
-   * Adds a gateway's report, and returns an action if one is due. None is due until all gateways report, which those of earlier
-   * releases do not.
+   * Adds a gateway's report, and returns an action if one is due. None is due until all gateways have reported.
    */
   report(image: MetadataImage, nodeId: NodeId, load: Report, nowMs: number): Action | undefined {
     const running = runningGateways(image, this.pool).sort((a, b) => a.nodeId - b.nodeId);

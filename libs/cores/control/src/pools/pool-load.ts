@@ -19,7 +19,7 @@ export interface GatewayLoad {
 export interface RouteLoad extends Route {
   readonly load: number;
   readonly connections: number;
-  /** The connections whose clients reconnect to every broker that gets a new address. Release 0.5 does not report it. */
+  /** The connections whose clients reconnect to every broker that gets a new address. */
   readonly following?: number | undefined;
 }
 

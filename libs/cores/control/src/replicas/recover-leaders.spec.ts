@@ -133,7 +133,7 @@ describe.each([
     world.unfence(nodeId);
   }
 
-  function surveyOf(...logs: DescribedLog[]): Map<NodeId, BrokerLogs | "earlier-release"> {
+  function surveyOf(...logs: DescribedLog[]): Map<NodeId, BrokerLogs> {
     const key = partitionKey({ topicId: topic().id, partition: 0 });
     const { leaderEpoch } = partition();
     return new Map(
@@ -367,11 +367,6 @@ describe.each([
     acceptTwoWitnesses();
     for (const nodeId of [2, 3]) start(nodeId, "kill");
     expect(recover(surveyOf(logOf(2, "0"), logOf(3, "0")))).toBe(minIsr === 3 ? "2" : "waits for 1");
-  });
-
-  it("a killed replica is trusted during an upgrade", () => {
-    start(1, "kill");
-    expect(recover(new Map([[1, "earlier-release"]]))).toBe("1");
   });
 
   it("a killed replica is trusted if the comparison is turned off", () => {

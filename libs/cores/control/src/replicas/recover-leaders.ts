@@ -58,7 +58,7 @@ export interface BrokerLogs {
 }
 
 /** The responses of the brokers. */
-export type LogSurvey = ReadonlyMap<NodeId, BrokerLogs | "earlier-release">;
+export type LogSurvey = ReadonlyMap<NodeId, BrokerLogs>;
 
 export type TopicPartitionImage = readonly [TopicImage, PartitionImage];
 
@@ -146,7 +146,6 @@ function logOf(
   if (!isActiveBroker(image, nodeId)) return "down";
   if (!hasOnlineDirectory(image, partition, nodeId)) return "disk-offline";
   const response = survey.get(nodeId);
-  if (response === "earlier-release") return response;
   const log = response?.logs.get(partitionKey({ topicId: topic.id, partition: partition.partition }));
   // In an earlier leader epoch or incarnation, the log could still change.
   return response?.brokerEpoch === node.epoch && log?.leaderEpoch === partition.leaderEpoch ? log : "no-response";
@@ -154,7 +153,7 @@ function logOf(
 
 /** The leader of an unclean election. It is an arbitrary running replica only if none has described its log. */
 export function withoutWaiting({ best, logs }: Comparison): Elected | undefined {
-  const running = [...logs].find(([, log]) => log === "no-response" || log === "earlier-release");
+  const running = [...logs].find(([, log]) => log === "no-response");
   return best ?? (running && { leader: running[0], unclean: true });
 }
 
@@ -212,7 +211,7 @@ export function* recoverLeadersInSteps(
     const stopsWaiting = needsNoOthers && (isOverdue || !lacksResponse);
     const awaitsLogs =
       comparison.emptied.length > 0 && (comparison.lacksVolume || !usesBucket(image, settings, topic.name));
-    const safe = awaitsLogs ? undefined : safeLeader(image, partition, comparison);
+    const safe = awaitsLogs || comparison.awaited.length > 0 ? undefined : comparison.best;
     const change = changePartition({
       ...unchangedPartition(image, settings, topic, partition),
       isAcceptableLeader: (id) => mayLead(image, partition, id) && (survey.has(id) || !silences.isSilent(id)),
@@ -227,13 +226,4 @@ export function* recoverLeadersInSteps(
     }
   }
   return { records, reply };
-}
-
-/** Returns the leader by rule 1, or undefined if a replica that may be more complete is still awaited. */
-function safeLeader(image: MetadataImage, partition: PartitionImage, comparison: Comparison): Elected | undefined {
-  if (comparison.awaited.length === 0) return comparison.best;
-  if (![...comparison.logs.values()].includes("earlier-release")) return undefined;
-  // During an upgrade, logs cannot be compared, so a killed replica is trusted as it is in earlier releases.
-  const leader = partition.lastKnownElr.find((nodeId) => mayLead(image, partition, nodeId));
-  return leader === undefined ? undefined : { leader, unclean: false };
 }

@@ -27,20 +27,6 @@ it("finds no problem in a healthy cluster", () => {
   expect(after({})).toEqual({ status: "healthy", problems: [] });
 });
 
-it("can tolerate incidents without tolerating a failed connector", () => {
-  const findings = (["incidents", "connectors"] as const).map((check) => ({
-    check,
-    level: "degraded",
-    message: check,
-  }));
-  const facts = { ...well, pipeline: { findings, counts: {} } } as HealthFacts;
-  expect(assessHealth(facts).problems).toEqual(["incidents", "connectors"]);
-  expect(assessHealth(facts, { toleratesIncidents: true })).toMatchObject({
-    problems: ["connectors"],
-    warnings: ["incidents"],
-  });
-});
-
 it("gives advice only to the doctor", () => {
   const findings = ["gateways-uneven", "of-a-later-release"].map((id) => ({
     id,

@@ -26,16 +26,6 @@ export interface Health extends ClusterFigures {
 export interface HealthOptions {
   /** With `cluster`, the status depends only on what a rolling restart must wait for. */
   scope?: "all" | "cluster" | undefined;
-  /**
-   * Findings about the pipeline and about processes are only warnings. This is for scripts that expect the status of release
-   * 0.3.
-   */
-  toleratesWorkloads?: boolean | undefined;
-  /**
-   * Open incidents (stored reports of lost or incorrect data) are only warnings, for scripts that expect the status of release
-   * 0.4.
-   */
-  toleratesIncidents?: boolean | undefined;
   /** Includes advice on settings, as the doctor does. */
   advises?: boolean | undefined;
   /** These must be running, in either scope. */
@@ -71,9 +61,7 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...replicaFindings(facts),
     ...balancerFindings(facts.balancer),
     ...findingsOfMirrors(facts),
-    ...ofPipeline.map((each) =>
-      options.toleratesWorkloads || (options.toleratesIncidents && each.check === "incidents") ? tolerated(each) : each,
-    ),
+    ...ofPipeline,
   ];
   const isInScope = ({ check }: HealthFinding) =>
     options.scope !== "cluster" || options.services?.includes(check as ServiceKind);
@@ -94,10 +82,6 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
 export function checksOfSilentCluster(missingRoles: readonly ("broker" | "gateway")[]): HealthCheck[] {
   const missing = missingRoles.map((role) => finding("role-missing", { check: `${role}s`, role }));
   return checksOf([...missing, ...findingsFor(HEALTH_CHECKS, "cluster-silent", {})], {});
-}
-
-function tolerated(finding: HealthFinding): HealthFinding {
-  return finding.level === "degraded" ? { ...finding, level: "warning" } : finding;
 }
 
 function findingsOfMirrors({ mirrors = [] }: HealthFacts): HealthFinding[] {

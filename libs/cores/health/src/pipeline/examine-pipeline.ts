@@ -277,7 +277,7 @@ function missingFindings({ nodeId, roles, reason }: GatheredFacts["missing"][num
   if (reason === "no response") checks.push(...checksOfRoles(roles));
   if (roles.includes("coordinator")) checks.push(...GROUP_CHECKS);
   if (roles.includes("gateway")) checks.push(...SERVICE_KINDS, "queries", "connectors");
-  const node = { subject: String(nodeId), nodeId, roles, isEarlierRelease: reason === "earlier release" };
+  const node = { subject: String(nodeId), nodeId, roles };
   return findingsFor([...new Set(checks)], reason === "no response" ? "node-unresponsive" : "node-unreported", node);
 }
 

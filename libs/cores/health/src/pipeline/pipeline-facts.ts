@@ -29,7 +29,7 @@ export interface GroupFacts {
   /** Unread records, or the jobs that wait for a worker. Null until it has been measured. */
   lag: number | null;
   lagSeconds: number | null;
-  /** How long the oldest waiting job of a queue has been due. A coordinator of an earlier release does not report it. */
+  /** How long the oldest waiting job of a queue has been due. */
   waitedSeconds?: number;
   /** Committed records per second; null until the group has been observed twice. */
   rate: number | null;
@@ -76,7 +76,7 @@ export interface PipelineFacts {
 
 export interface GatheredFacts extends PipelineFacts {
   /** Running nodes whose facts are missing. */
-  missing: { nodeId: NodeId; roles: string[]; reason: "no response" | "no listener" | "earlier release" }[];
+  missing: { nodeId: NodeId; roles: string[]; reason: "no response" | "no listener" }[];
 }
 
 export function mergeFacts(parts: readonly Partial<PipelineFacts>[]): PipelineFacts {

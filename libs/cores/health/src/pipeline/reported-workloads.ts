@@ -15,14 +15,8 @@ import {
 import { type MetadataImage, workloadsOf } from "@moldau/metadata";
 
 export function declarationOfService(report: ServiceReport): WorkloadDeclaration {
-  const { kind, groupId, internalTopics, contents, replicationFactor, isStandalone } = report;
-  const groups = report.groups ?? undeclaredGroupsOf(kind, groupId);
+  const { groupId, groups = [groupId], internalTopics, contents, replicationFactor, isStandalone } = report;
   return { groups, inputs: [], outputs: [], stateTopics: internalTopics, contents, replicationFactor, isStandalone };
-}
-
-/** The groups of a service of release 0.4 or earlier, which did not report its groups. */
-export function undeclaredGroupsOf(kind: ServiceReport["kind"], groupId: string): string[] {
-  return kind === "sql" ? [groupId, groupId.replace(/servers$/, "tasks")] : [groupId];
 }
 
 export function declarationOfWorkload(report: WorkloadReport): WorkloadDeclaration {

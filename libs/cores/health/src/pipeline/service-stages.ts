@@ -6,7 +6,7 @@ import { countText } from "@moldau/base";
 import type { ServiceKind, ServiceReport, WorkloadReport } from "@moldau/extensions";
 import { finding } from "@moldau/problems";
 import type { GroupFacts, ServiceSighting } from "./pipeline-facts";
-import { declarationOfService, declarationOfWorkload, idOfWorkload, undeclaredGroupsOf } from "./reported-workloads";
+import { declarationOfService, declarationOfWorkload, idOfWorkload } from "./reported-workloads";
 import { BEHIND_SECONDS, judgeProgress } from "./group-stages";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, SILENT_MS } from "./stored-services";
@@ -168,7 +168,7 @@ function unreportedStages(reported: readonly Stage[], groups: Groups): Stage[] {
     if (group.members === 0) return [];
     if (kind !== "sql" && kind !== "connect" && kind !== "registry") return [];
     if (kind === "registry" && isServedForTenant(group, reported)) return [];
-    const stage = newService(kind, undeclaredGroupsOf(kind, groupId));
+    const stage = newService(kind, groupId === `${prefix}servers` ? [groupId, `${prefix}tasks`] : [groupId]);
     stage.serviceGroup = groupId;
     mark(stage, "unknown", finding("service-unreported", { kind, groupId }));
     return stage;

@@ -173,8 +173,8 @@ function damageOfSink(
 }
 
 /**
- * Guesses what in a sink's target is named after offsets. This is for sinks without a workload record that says so: those of
- * Kafka's workers and of earlier releases.
+ * Guesses what in a sink's target is named after offsets. This is for sinks without a workload record that says so
+ * (`RestoredCluster.records`), such as those of Kafka's workers.
  */
 function guessOffsetsTarget(config: Config): string | undefined {
   const type = config.get("connector.class") ?? "";

@@ -31,7 +31,7 @@ export function* findServiceTopics(cluster: RestoredContents): Reading<ServiceTo
   return found;
 }
 
-/** Guesses what a topic holds, for the services of other vendors and of earlier releases. */
+/** Guesses what a topic holds, for the services without a workload record, such as those of other vendors. */
 function* guessContents(topic: RestoredTopic): Reading<keyof ServiceTopics | undefined> {
   const { name, partitions } = topic;
   if (hasStateTopicName(name)) return undefined;

@@ -177,8 +177,8 @@ export interface StoredTenant extends Tenant {
 
 export interface StoredOffer extends TopicOffer {
   /**
-   * The id of the topic and the incarnations of both tenants, without which the offer is void. After a rollback, release 0.6 keeps
-   * an offer when it deletes one of them.
+   * The id of the topic and the incarnations of both tenants, without which the offer is void. Metadata has such offers if
+   * release 0.6 has deleted one of the three after a rollback.
    */
   readonly parties: string;
 }

@@ -169,10 +169,9 @@ export const CLUSTER_PROBLEMS = {
   "node-unreported": {
     checks: ["processes"],
     level: "unsupported",
-    text: (node: NodeWithRoles & { isEarlierRelease: boolean }) =>
-      `${nodeTitle(node)} ${node.isEarlierRelease ? "runs a release that does not report" : "has not reported"} its state`,
-    cause: "A node runs an earlier release, or has not reported its state yet.",
-    remedy: "Upgrade the node, or wait for its first report.",
+    text: (node: NodeWithRoles) => `${nodeTitle(node)} has not reported its state`,
+    cause: "A node without an RPC listener has not reported its state yet.",
+    remedy: "Wait for its first report.",
   },
   "event-loop-busy": {
     checks: ["processes"],
@@ -257,7 +256,7 @@ export const CLUSTER_PROBLEMS = {
       failure
         ? `${failure.what} cannot be examined: ${failure.error}`
         : "this cluster does not report on its processes and pipelines",
-    cause: "The cluster runs Apache Kafka or an earlier release, which lacks a request that a check needs.",
-    remedy: "Upgrade the cluster. Until then, the status follows the remaining checks.",
+    cause: "The cluster runs Apache Kafka, which lacks a request that a check needs.",
+    remedy: "Monitor these subjects in another way. The status follows the remaining checks.",
   },
 } as const satisfies Record<string, HealthProblem>;

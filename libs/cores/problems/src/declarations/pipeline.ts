@@ -65,7 +65,7 @@ export const PIPELINE_PROBLEMS = {
     level: "unsupported",
     text: (facts: Process & { ageMs: number }) => `${silence(facts)}, unless to a gateway that cannot be asked`,
     cause: "A process of a service is silent, but may report to a gateway whose state is unknown.",
-    remedy: "Start or upgrade that gateway.",
+    remedy: "Start that gateway.",
   },
   "service-unreported": {
     checks: SERVICE_KINDS,
@@ -124,8 +124,8 @@ export const PIPELINE_PROBLEMS = {
     level: "unsupported",
     text: ({ title, kind }: Workload & Service) => `no ${SERVICE_TITLES[kind]} reports ${title}`,
     cause:
-      "The service of a query or connector runs an earlier release, or reports to a gateway whose state is unknown.",
-    remedy: "Start or upgrade the service and the gateways.",
+      "The service of a query or connector has not reported it yet, or reports to a gateway whose state is unknown.",
+    remedy: "Start the service and the gateways.",
   },
   "input-missing": {
     checks: ["connectors", "queries"],

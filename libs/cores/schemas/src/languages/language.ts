@@ -1,7 +1,7 @@
 import type { Incompatibility, NamedText, Sides, Taggable } from "@moldau/schema-language";
 
 export interface ParseOptions {
-  /** A registered schema was checked by the rules of an earlier release, so fewer checks apply to it. */
+  /** Whether the schema is being registered. Fewer checks apply to a stored one, so that a stricter rule cannot make it unreadable. */
   readonly isNew?: boolean;
   readonly normalize?: boolean;
 }

@@ -5,8 +5,8 @@ import type { Peers } from "@moldau/rpc";
 import { systemClock } from "@moldau/timers";
 import { ClusterFacts } from "./cluster-facts";
 
-// Nodes 1 and 2 are current, 3 runs an earlier release, and 4 hangs. The gateways 5 and 6 have no RPC listener.
-const nodes = [1, 2, 3, 4, 5, 6].map((nodeId) => ({
+// Nodes 1 and 2 respond, and 4 hangs. The gateways 5 and 6 have no RPC listener.
+const nodes = [1, 2, 4, 5, 6].map((nodeId) => ({
   nodeId,
   state: "up",
   roles: [nodeId < 5 ? "broker" : "gateway"],
@@ -46,10 +46,10 @@ it("counts each process once, names the missing ones, and remembers the services
   other.stop();
   const { topicRates, missing } = await asking.gather();
   expect(topicRates.map(([, id]) => id).sort()).toEqual([1, 2, 5, 6]);
-  expect(missing.map(({ reason }) => reason)).toEqual(["earlier release", "no response"]);
+  expect(missing.map(({ reason }) => reason)).toEqual(["no response"]);
 
   await jest.advanceTimersByTimeAsync(60_000);
   const later = await asking.gather();
-  expect(later.missing.map(({ nodeId }) => nodeId)).toEqual([3, 4, 6]);
+  expect(later.missing.map(({ nodeId }) => nodeId)).toEqual([4, 6]);
   expect(later.services[0]!.ageMs).toBe(60_000);
 });

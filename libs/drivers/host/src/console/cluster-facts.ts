@@ -8,7 +8,7 @@ import { BoundedMap, type Clock, type NodeId } from "@moldau/base";
 import { SERVICE_REPORT_INTERVAL_MS } from "@moldau/extensions";
 import type { KnownNode, ProcessReport } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
-import { type ClusterRole, isUnknownMethod, noContext, type PeersOf } from "@moldau/rpc";
+import { type ClusterRole, noContext, type PeersOf } from "@moldau/rpc";
 import { differingSettings, type GatheredFacts, mergeFacts, type PipelineFacts } from "@moldau/health";
 import type { FactExchange, FactSource } from "./fact-exchange";
 import { repeatAligned, type Repetition } from "@moldau/timers";
@@ -155,10 +155,9 @@ export class ClusterFacts implements FactExchange {
     if (image()?.brokers.get(nodeId)?.endpoints.has("RPC") === false) return "no listener";
     try {
       const { report } = await peers.node(nodeId).report({ part: "pipeline" }, withDeadline(RESPONSE_MS));
-      return (JSON.parse(report) as { pipeline?: ProcessPart[] }).pipeline ?? "earlier release";
-    } catch (error) {
-      // The first release has no reports at all.
-      return isUnknownMethod(error) ? "earlier release" : "no response";
+      return (JSON.parse(report) as { pipeline: ProcessPart[] }).pipeline;
+    } catch {
+      return "no response";
     }
   }
 

@@ -152,8 +152,8 @@ export function advertisedAddress(config: Pick<Config, "given">, listener: Liste
 }
 
 /**
- * The node's fixed markers: extra endpoints whose names state facts about the node, such as its pool. Each repeats a real
- * address, because the consoles of earlier releases show it as a listener.
+ * The node's fixed markers: extra endpoints whose names state facts about the node, such as its pool. An endpoint needs an
+ * address, so each repeats a real one.
  */
 function markersOf(
   config: Pick<Config, "number" | "string" | "boolean">,

@@ -30,7 +30,7 @@ export class LogEndFile {
   private constructor(
     private readonly disk: Disk,
     private readonly file: number,
-    /** What the file had at the start. Undefined for a log of an earlier release, and after some crashes. */
+    /** What the file had at the start. Undefined for a log that release 0.4 or earlier has written, and after some crashes. */
     readonly found: LogEnd | undefined,
   ) {}
 

@@ -14,7 +14,7 @@ interface Mark {
  * random *history id*, which one entry introduces. The identity is derived from the log's content, including uncommitted
  * entries, so a truncation can take it back. Its last change counts as committed once the commit index has reached it, or
  * another data entry follows it, because the leader proposes that only after the commit. No other file repeats the identity,
- * so it is also right after an earlier release has written the log.
+ * so none can contradict the log after a crash.
  */
 export class LogHistory {
   /** There are at most four marks: the first data entry and the one with the id, each with its successor. */

@@ -1,7 +1,8 @@
 // The work of `moldau recover-quorum`. `lost-majority.ts` in `libs/cores/raft` decides, and explains why that is safe.
 import type { NodeId } from "@moldau/base";
 import type { VoterStatus } from "@moldau/contracts";
-import { type MajorityPlan, planMajority, strandedBrokers } from "@moldau/raft";
+import { tooOldText } from "@moldau/metadata";
+import { type MajorityPlan, planMajority, strandedBrokers, type VoterReport } from "@moldau/raft";
 import { noContext, type Peers } from "@moldau/rpc";
 
 const CALL_TIMEOUT_MS = 10_000;
@@ -26,14 +27,16 @@ export interface InspectedQuorum {
 export async function inspectQuorum(recovery: MajorityRecovery, lostIds: readonly NodeId[]): Promise<InspectedQuorum> {
   const { peers, callerNodeId, voterIds } = recovery;
   const call = { ...noContext, callerNodeId, deadlineMs: CALL_TIMEOUT_MS };
-  const statuses: VoterStatus[] = [];
+  const statuses: (VoterStatus & VoterReport)[] = [];
   const failures = new Map<NodeId, string>();
   await Promise.all(
     voterIds.map(async (id) => {
       try {
         const status = await peers.quorum(id).inspectVoter({}, call);
-        if (status.nodeId === id) statuses.push(status);
-        else failures.set(id, `its address belongs to node ${status.nodeId}`);
+        const { nodeId, identity } = status;
+        if (nodeId !== id) failures.set(id, `its address belongs to node ${nodeId}`);
+        else if (identity === undefined) failures.set(id, tooOldText("It"));
+        else statuses.push({ ...status, identity });
       } catch (error) {
         failures.set(id, (error as Error).message);
       }

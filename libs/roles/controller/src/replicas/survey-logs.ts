@@ -9,7 +9,7 @@ import {
 } from "@moldau/control";
 import type { RoleContext } from "@moldau/host";
 import { type MetadataImage, partitionKey } from "@moldau/metadata";
-import { isUnknownMethod, noContext } from "@moldau/rpc";
+import { noContext } from "@moldau/rpc";
 
 /** The most partitions in one message. */
 export const SURVEY_PARTITIONS_MAX = 2_000;
@@ -31,13 +31,13 @@ interface SurveyResult {
 
 /**
  * Asks the running brokers to describe their logs of these partitions, so that the controller can compare the replicas.
- * Brokers that do not respond are omitted, and one whose release lacks this call is marked "earlier-release".
+ * Brokers that do not respond are omitted.
  */
 export async function surveyLogs(caller: Caller, request: SurveyRequest): Promise<SurveyResult> {
   // The offsets at which the replicas of a leaderless partition may differ. A second round requests the batches there.
   const disputes = new Map<string, number[]>();
   const first = await describeLogs(caller, request, disputes);
-  const responses = [...first.survey.values()].filter((response) => response !== "earlier-release");
+  const responses = [...first.survey.values()];
   for (const [{ id: topicId }, { partition, leader }] of request.partitions) {
     const key = partitionKey({ topicId, partition });
     const offsets = leader === NO_NODE ? disputedOffsets(responses.flatMap(({ logs }) => logs.get(key) ?? [])) : [];
@@ -57,7 +57,7 @@ async function describeLogs(
     const batchOffsets = disputes.get(partitionKey({ topicId, partition })) ?? [];
     for (const id of replicas) wanted.get(id)?.push({ topicId, partition, batchOffsets });
   }
-  const survey = new Map<NodeId, BrokerLogs | "earlier-release">();
+  const survey = new Map<NodeId, BrokerLogs>();
   const setAside = new Map<NodeId, SetAsideFile[]>();
   const call = { ...noContext, deadlineMs, callerNodeId: nodeId };
   await Promise.all(
@@ -74,8 +74,7 @@ async function describeLogs(
           setAside.set(brokerId, reply.setAside);
         } while (addresses.length > 0);
       } catch (error) {
-        if (isUnknownMethod(error)) survey.set(brokerId, "earlier-release");
-        else telemetry.log.debug({ err: error, brokerId }, "a broker has not described its replicas");
+        telemetry.log.debug({ err: error, brokerId }, "a broker has not described its replicas");
       }
     }),
   );
