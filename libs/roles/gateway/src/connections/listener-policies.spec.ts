@@ -13,7 +13,7 @@ it("serves the first listener and those of the map, and names the others", () =>
   expect(policies("ports", "ssl:sni")).toEqual(["PLAINTEXT ports", "SSL sni"]);
   expect(policies("sni", "", "SSL://:9093")).toEqual(["SSL sni"]);
   expect(policies("ports", "")).toEqual(["PLAINTEXT ports", expect.stringContaining("SSL is not opened")]);
-  expect(policies("sni", "")).toEqual([expect.stringContaining("each broker's own address")]);
+  expect(() => policies("sni", "")).toThrow("moldau.advertise=sni needs TLS");
 });
 
 it("refuses a map that cannot work", () => {

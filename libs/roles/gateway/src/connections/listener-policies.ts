@@ -34,16 +34,17 @@ export function sharedListeners(
     return { listener, kind };
   });
   const kind = config.string("moldau.advertise");
-  if (kind === "ports" || (kind === "sni" && hasTls(first.name))) {
+  if (kind === "sni" && !hasTls(first.name)) {
+    throw new ConfigError(
+      `moldau.advertise=sni needs TLS, which ${first.name} does not use; make it SSL or SASL_SSL, or use ports or self`,
+    );
+  }
+  if (kind === "ports" || kind === "sni") {
     for (const { name } of others) warn(`listener ${name} is not opened: add ${name}:ports or ${name}:sni to ${MAP}`);
     return [{ listener: first, kind }, ...further];
   }
   if (further.length > 0) throw new ConfigError(`${MAP} needs moldau.advertise=ports, or sni with TLS`);
   if (config.string("moldau.gateway.pool") !== "")
     throw new ConfigError("moldau.gateway.pool needs moldau.advertise=ports, or sni with TLS");
-  // The gateway then behaves as with `self`. This is only a warning, because configurations from releases without TLS may
-  // contain the value, and must still start.
-  if (kind === "sni")
-    warn(`moldau.advertise=sni needs TLS at ${first.name}: clients receive each broker's own address`);
   return [];
 }
