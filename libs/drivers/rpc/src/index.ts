@@ -28,7 +28,7 @@ export type {
   Service,
   ServiceRegistry,
 } from "./service";
-export { isUnknownMethod, MessageTooLong, noContext, PeerUnavailable, RemoteError } from "./service";
+export { MessageTooLong, noContext, PeerUnavailable, RemoteError } from "./service";
 export type { WireOptions } from "./wire-options";
 export type { StreamAcceptor, StreamReceiver, StreamSender } from "./streams/stream";
 export { CoalescedWrite } from "@moldau/net";

@@ -158,10 +158,3 @@ export interface RpcAddress {
   readonly host: string;
   readonly port: number;
 }
-
-/** The start of the error message with which every release rejects a method that it does not know. */
-export const NO_METHOD = "this node has no method";
-
-export function isUnknownMethod(error: unknown): boolean {
-  return error instanceof RemoteError && error.message.includes(NO_METHOD);
-}

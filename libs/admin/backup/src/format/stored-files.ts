@@ -16,9 +16,9 @@ export class DamagedFileError extends BackupError {
  * The record files that a store has. Backup, verification and restore all find a snapshot's files here, so they agree on whether
  * it is complete.
  *
- * The backups of earlier releases have topic names unchanged in their paths. On macOS and Windows the files of `Orders` and `orders` then share one
- * folder, which is listed, and copied to other systems, with only one of the spellings. Paths are therefore also matched without
- * case. That cannot confuse two files, because a file's name contains its checksum.
+ * The backups of earlier releases have topic names unchanged in their paths. On macOS and Windows the files of `Orders` and
+ * `orders` then share one folder, which is listed, and copied to other systems, with only one of the spellings. Paths are
+ * therefore also matched without case. That cannot confuse two files, because a file's name contains its checksum.
  */
 export class StoredFiles {
   private readonly byKey: ReadonlyMap<string, ObjectEntry>;

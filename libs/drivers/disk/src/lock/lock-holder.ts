@@ -5,8 +5,8 @@ import type { FileSharing } from "../file-system";
 import { isProcessAlive } from "./process-alive";
 
 /**
- * The process that wrote a lock file. A file that an earlier release left at a crash may have only the first three fields, and the others are then read
- * as empty or false.
+ * The process that wrote a lock file. A file that an earlier release left at a crash may have only the first three
+ * fields, and the others are then read as empty or false.
  */
 export interface Holder {
   pid: number;

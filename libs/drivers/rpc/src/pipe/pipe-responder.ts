@@ -25,7 +25,7 @@ import {
   receivedCost,
 } from "./pipe";
 import { TurnAllowance } from "./turn-allowance";
-import { type CallContext, NO_METHOD } from "../service";
+import type { CallContext } from "../service";
 
 export interface PipeResponderOptions {
   methods: readonly Method[];
@@ -215,7 +215,7 @@ export class PipeResponder {
       if (refusal !== undefined || !this.methods.has(frame.method)) {
         if (this.replyBytes > this.windowBytes) return this.end();
         claimParcels(this.options.transport, frame, (parcels) => parcels?.forEach((parcel) => parcel.giveBack()));
-        const unknown = `${NO_METHOD} ${JSON.stringify(frame.method)}`;
+        const unknown = `this node has no method ${JSON.stringify(frame.method)}`;
         this.reply(this.error(frame.correlationId, refusal === undefined ? unknown : REFUSED + refusal));
         return;
       }

@@ -1,8 +1,8 @@
 // Reads and writes `log-start-offset-checkpoint`. Followers delete their records below the leader's log start offset, so this
 // file has a CRC and a copy. It also summarizes each log's inventory (the file that lists its segments), in case that is lost.
 //
-// These additions to Kafka's format are entries whose names begin with "+", as no topic's can. Kafka and releases without
-// inventories ignore them, and drop them when they write the file. Their absence thus shows that the inventories may be
+// These additions to Kafka's format are entries whose names begin with "+", as no topic's can. Kafka ignores them, and drops
+// them when it writes the file. Their absence thus shows that the inventories may be
 // outdated.
 import { join } from "node:path";
 import { type Disk, readText, replaceFile } from "@moldau/disk";

@@ -9,7 +9,7 @@ const REPEATS = 2;
 const INTERVAL_MS = 5_000;
 
 /**
- * The leader does not check CRCs when it serves a fetch; the reader does. A reader of any release that receives a corrupt batch
+ * The leader does not check CRCs when it serves a fetch; the reader does. A reader that receives a corrupt batch
  * fetches it again and again. Such repetitions make the leader verify those batches, so it learns of the damage without a cost
  * for other fetches.
  */

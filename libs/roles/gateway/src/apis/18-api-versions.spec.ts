@@ -44,7 +44,7 @@ it.each([
   expect(Buffer.concat(response as Uint8Array[]).readInt16BE(4)).toBe(errorCode);
 });
 
-it("hides streams groups and the versions that an older coordinator cannot decode, until the cluster is finalized", () => {
+it("hides only the APIs of streams groups until their feature is finalized", () => {
   const newest = (level: number) => {
     const advertised = advertisedVersions(new Map([["streams.version", level]]));
     return [ApiKey.TxnOffsetCommit, ApiKey.DeleteGroups, ApiKey.StreamsGroupHeartbeat].map(
@@ -52,7 +52,7 @@ it("hides streams groups and the versions that an older coordinator cannot decod
     );
   };
   expect([newest(0), newest(1)]).toEqual([
-    [5, 2, undefined],
+    [6, 3, undefined],
     [6, 3, 1],
   ]);
 });

@@ -92,11 +92,6 @@ export interface ServedApi {
   readonly advertisedMin?: number;
   /** The API is advertised only while this feature of the cluster is on; otherwise it returns UNSUPPORTED_VERSION. */
   readonly feature?: string;
-  /**
-   * The highest version is advertised only while this feature is on. The gateway forwards requests in the client's
-   * version, and the finalized feature shows that no node runs a release without that version.
-   */
-  readonly maxNeeds?: string;
   /** Advertised only with a receiver for clients' own metrics (KIP-714), as in Kafka. */
   readonly reports?: true;
   /**
@@ -138,7 +133,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.AddOffsetsToTxn, { handler: addOffsetsToTxn, min: 0, max: 4 }],
   [ApiKey.EndTxn, { handler: endTxn, min: 0, max: 5 }],
   [ApiKey.WriteTxnMarkers, { handler: writeTxnMarkers, min: 1, max: 2, throttling: "exempt" }],
-  [ApiKey.TxnOffsetCommit, { handler: txnOffsetCommit, min: 0, max: 6, maxNeeds: STREAMS_FEATURE }],
+  [ApiKey.TxnOffsetCommit, { handler: txnOffsetCommit, min: 0, max: 6 }],
   [ApiKey.DescribeAcls, { handler: describeAcls, min: 0, max: 3 }],
   [ApiKey.CreateAcls, { handler: createAcls, min: 0, max: 3 }],
   [ApiKey.DeleteAcls, { handler: deleteAcls, min: 0, max: 3 }],
@@ -152,7 +147,7 @@ export const servedApis: ReadonlyMap<number, ServedApi> = new Map<number, Served
   [ApiKey.RenewDelegationToken, { handler: renewDelegationToken, min: 1, max: 2 }],
   [ApiKey.ExpireDelegationToken, { handler: expireDelegationToken, min: 1, max: 2 }],
   [ApiKey.DescribeDelegationToken, { handler: describeDelegationTokens, min: 1, max: 3 }],
-  [ApiKey.DeleteGroups, { handler: deleteGroups, min: 0, max: 3, maxNeeds: STREAMS_FEATURE }],
+  [ApiKey.DeleteGroups, { handler: deleteGroups, min: 0, max: 3 }],
   [ApiKey.ElectLeaders, { handler: electLeaders, min: 0, max: 2 }],
   [ApiKey.IncrementalAlterConfigs, { handler: incrementalAlterConfigs, min: 0, max: 1 }],
   [ApiKey.AlterPartitionReassignments, { handler: alterPartitionReassignments, min: 0, max: 1 }],
@@ -210,11 +205,7 @@ export function advertisedVersions(
   { reports } = { reports: false },
 ): AdvertisedApi[] {
   const isOn = (feature: string | undefined) => feature === undefined || (features.get(feature) ?? 0) > 0;
-  return advertised(
-    [...servedApis]
-      .filter(([, api]) => isOn(api.feature) && (reports || api.reports === undefined))
-      .map(([apiKey, api]) => [apiKey, isOn(api.maxNeeds) ? api : { ...api, max: api.max - 1 }]),
-  );
+  return advertised([...servedApis].filter(([, api]) => isOn(api.feature) && (reports || api.reports === undefined)));
 }
 
 export function advertised(apis: Iterable<readonly [apiKey: number, api: ServedApi]>): AdvertisedApi[] {

@@ -236,7 +236,7 @@ export class TopicScheduler implements Surroundings {
     }
     this.scanAfter(0);
     if (claims.length === 0) return;
-    // A repeated claim is harmless, and older clusters demand a further permission from an idempotent producer.
+    // A repeated claim is harmless, and Kafka before 2.8 demands a further permission from an idempotent producer.
     const options = { bootstrap: [], idempotent: false, allowAutoTopicCreation: false };
     this.claimProducer ??= new BufferedProducer(this.shared.cluster, options);
     const timestampMs = this.clock.timestampMs();

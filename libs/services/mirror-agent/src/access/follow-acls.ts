@@ -66,8 +66,8 @@ function differenceNote(acls: readonly MirrorAcl[], { areRevoked }: { areRevoked
 
 /**
  * Records existing ACLs as this mirror's copies, so that they are deleted when the source revokes them. This concerns two
- * kinds. The metadata of a mirror that release 0.4 created have only the ids of its copies. In a failback (a mirror back to the original source), this cluster
- * still has the originals of the ACLs that the other cluster had copied.
+ * kinds. The metadata of a mirror that release 0.4 created have only the ids of its copies. In a failback (a mirror back to the
+ * original source), this cluster still has the originals of the ACLs that the other cluster had copied.
  */
 async function claimAcls(session: Omit<Session, "signal">): Promise<void> {
   const { local, name, mirror } = session;

@@ -4,7 +4,7 @@
 export const JOB_STATES = ["waiting", "delayed", "running"] as const;
 export type JobState = (typeof JOB_STATES)[number];
 
-/** This many hashes keep a query within the size that every release accepts. */
+/** This many hashes keep a query within the size limit of its call. */
 export const QUERY_ID_HASHES_MAX = 64;
 export const CHANGED_JOBS_MAX = 1_000;
 

@@ -43,7 +43,7 @@ export interface RegisterNodeRequest {
   hasCopiedDirs?:
     | boolean
     | undefined;
-  /** The highest level of share.version that the node supports; absent in releases without share groups. */
+  /** The highest level of share.version that the node supports; see `REGISTERED_LEVELS` in libs/cores/metadata. */
   shareVersion?:
     | number
     | undefined;
@@ -82,7 +82,7 @@ export interface MetadataPosition {
   bucketGeneration?:
     | number
     | undefined;
-  /** The history of the metadata log, and the entry's epoch; absent in releases before 0.7. */
+  /** The history of the metadata log, and the entry's epoch; absent in a position that a broker stored before 0.7. */
   historyId?: string | undefined;
   epoch?: number | undefined;
 }
@@ -135,7 +135,7 @@ export interface NodeHeartbeatRequest {
   wantFence: boolean;
   wantShutDown: boolean;
   offlineLogDirs: string[];
-  /** Absent in older releases. A gateway without an RPC listener cannot be asked with Node.Describe. */
+  /** Sent here because a gateway without an RPC listener cannot be asked with Node.Describe. */
   release?: NodeRelease | undefined;
   demotions?:
     | Demotions

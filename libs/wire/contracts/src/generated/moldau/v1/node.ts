@@ -9,7 +9,7 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { Frame } from "./common";
 
 export interface DescribeNodeRequest {
-  /** A change of the dynamic configuration to validate. Releases that do not know this field report no problem. */
+  /** A change of the dynamic configuration to validate. */
   proposed?: ProposedConfig | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface ProposedConfig {
 export interface DescribeNodeReply {
   given: GivenSetting[];
   loggers: LoggerLevel[];
-  /** The highest levels of the cluster's features that this release can work with. Empty for the first release. */
+  /** The highest levels of the cluster's features that this release can work with. */
   features: SupportedFeature[];
   /** Why the node could not use the proposed configuration; absent if it could. */
   problem?: string | undefined;
