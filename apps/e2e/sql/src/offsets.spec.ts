@@ -38,14 +38,6 @@ it("protects the group of a query without state with at-least-once", async () =>
   await expectTotal(10);
 });
 
-it("leaves the group for a server of release 2e6674d7, and then restores offsets that are reset", async () => {
-  const { admin, producer } = fixture;
-  const value = JSON.stringify({ version: 1, url: server.url, released: -1 });
-  await producer.send({ topic: "_moldau-sql-default_-commands", key: "server/a", value });
-  await eventually(() => admin.commitOffsets(groupId, [{ ...SALES, offset: 0 }]));
-  await eventually(async () => expect(await admin.committedOffsets(groupId)).toMatchObject([{ offset: 1 }]));
-});
-
 it("stops a query without state whose group was deleted, and continues with a warning once its offsets are set", async () => {
   const { admin } = fixture;
   await server.close();

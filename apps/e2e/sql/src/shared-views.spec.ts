@@ -17,18 +17,9 @@ const valuesOf = async (topic: string) => (await committedRecords(fixture, topic
 const changelogsOf = async (serviceId: string) =>
   (await fixture.topics()).filter((name) => name.startsWith(`_moldau-sql-${serviceId}-query`));
 
-async function setFinalized(isFinalized: boolean): Promise<void> {
-  const name = "moldau.queue.version";
-  await fixture.admin.updateFeatures([
-    { name, level: Number(isFinalized), type: isFinalized ? "upgrade" : "safe_downgrade" },
-  ]);
-  const isOn = async () => (await fixture.admin.describeFeatures()).finalized.some((each) => each.name === name);
-  await eventually(async () => expect(await isOn()).toBe(isFinalized));
-}
-
 async function open(serviceId: string, tables: string[], options: Partial<SqlServerOptions> = {}) {
-  const start = async (name: string) => {
-    const server = await fixture.start(`${serviceId}-${name}`, { serviceId, ...options });
+  const start = async (name: string, own: Partial<SqlServerOptions> = {}) => {
+    const server = await fixture.start(`${serviceId}-${name}`, { serviceId, ...options, ...own });
     return Object.assign(new SqlCaller(server.url), { close: () => server.close() });
   };
   const sql = await start("a");
@@ -183,9 +174,8 @@ it("warns each reader of a view that a new owner has yet to compute, on every se
   await warns(restarted, "wide", undefined);
 });
 
-it("moves a view with changelogs to the graph once the cluster is finalized, without a change of its topic, and back if a source gains partitions", async () => {
-  await setFinalized(false);
-  const { sql, start, database } = await open("moving", ["parts"]);
+it("moves a view with changelogs to the graph without a change of its topic, and back if a source gains partitions", async () => {
+  const { sql, start, database } = await open("moving", ["parts"], { sharesViews: false });
   await database.write("parts", [1, 5], [2, 5]);
   await database.commit();
   await sql.run("CREATE VIEW copies AS SELECT n FROM parts; CREATE VIEW summed AS SELECT SUM(n) AS n FROM copies;");
@@ -194,14 +184,42 @@ it("moves a view with changelogs to the graph once the cluster is finalized, wit
   expect(await changelogsOf("moving")).not.toEqual([]);
   await sql.close();
 
-  await setFinalized(true);
-  const upgraded = await start("a");
+  const upgraded = await start("a", { sharesViews: undefined });
   await eventually(async () => expect(await changelogsOf("moving")).toEqual([]));
   expect([await committedRecords(fixture, "COPIES"), (await upgraded.writerOf("COPIES")).id]).toEqual(before);
   await fixture.admin.createPartitions("moving.parts", 2);
   const value = '{"op":"c","after":{"id":9,"n":1}}';
   await fixture.producer.send({ topic: "moving.parts", partition: 1, key: '{"id":9}', value });
   await returns(upgraded, "SELECT * FROM summed;", [[11]]);
+});
+
+it("computes a view of release 0.5 again with the current texts, once it is in the graph", async () => {
+  const { sql, start, database } = await open("aged", ["bins"], { sharesViews: false });
+  await sql.run(`
+    CREATE VIEW bin_tags AS SELECT id, ARRAY[n, n]::TEXT AS label FROM bins;
+    CREATE VIEW last_tag AS SELECT MAX(label) AS label FROM bin_tags;`);
+  await sql.close();
+  // The commands are stored again as release 0.5 wrote them, after a record that only releases 0.6 and 0.7 read.
+  const topic = "_moldau-sql-aged-commands";
+  const commands = (await committedRecords(fixture, topic)).filter(([key]) => key!.startsWith("command/"));
+  await fixture.admin.deleteTopics([topic]);
+  await eventually(() => fixture.cluster.createTopics({ [topic]: { partitions: 1, configs } }));
+  const laterFields = /,"(?:viewVersion":2|hasExtendedForms":true|followsCommits":true)/g;
+  for (const [key, value] of commands)
+    await fixture.producer.send({ topic, key, value: value!.replace(laterFields, "") });
+  await fixture.producer.send({ topic, key: "origin", value: '{"version":1,"hasFormerMeanings":true}' });
+
+  const logged = await start("a");
+  await database.write("bins", [1, 5]);
+  await database.commit();
+  await returns(logged, "SELECT * FROM last_tag;", [["[5, 5]"]]);
+  await logged.close();
+
+  const shared = await start("a", { sharesViews: undefined });
+  await returns(shared, "SELECT * FROM last_tag;", [["{5,5}"]]);
+  await eventually(async () => expect(await changelogsOf("aged")).toEqual([]));
+  expect(await valuesOf("BIN_TAGS")).toEqual(['{"LABEL":"[5, 5]"}', '{"LABEL":"{5,5}"}']);
+  expect(fixture.warnings.filter((text) => text.includes("BIN_TAGS is computed again"))).toHaveLength(1);
 });
 
 it("returns no rows of an ordinary view whose first build a restart has interrupted", async () => {

@@ -287,11 +287,7 @@ describe("a view of columns whose values differ from PostgreSQL's", () => {
     ["SELECT id FROM t WHERE ip > '9.0.0.1'", "no order"],
     ["SELECT MAX(opens) FROM t", "no order"],
     ["SELECT id FROM t ORDER BY ip LIMIT 1", "no order"],
-  ])("warns of %s", async (select, remedy) => {
-    const bench = await new Bench().send(event("r", row, fields));
-    await bench.run(`CREATE ${TABLE} CREATE VIEW v AS ${select};`);
-    expect(bench.warnings).toEqual([expect.stringContaining(remedy)]);
-  });
+  ])("rejects %s, and names the remedy", (select, remedy) => expect(resultOf(select)).rejects.toThrow(remedy));
 
   it.each([
     ["SELECT EXTRACT(EPOCH FROM SUM(term::INTERVAL)) FROM t WHERE term::INTERVAL < INTERVAL '3 days'", "3600.000000"],

@@ -27,7 +27,7 @@ import {
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
 import { warnOfKeptState, warnOfUncheckedColumns, warnOfUsedTopic } from "./earlier-rows";
 import { resolveSources } from "./infer-source";
-import { choosePlan, choosePlanOfQuery, FIRST_PLAN } from "./plan-choices";
+import { choosePlan, FIRST_PLAN } from "./plan-choices";
 import { warnOfNewerTables, warnOfShortRetention } from "./sampled-warnings";
 import { contextOf, dialectOf, type Session } from "./session";
 import { planOf } from "./topologies";
@@ -57,7 +57,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
       `Query ${running.id} has another dialect. Set moldau.sql.dialect to '${running.dialect ?? "ksql"}', or drop ${quoteName(name.text)} first.`,
       at,
     );
-  const choices = running ? (running.plan ?? FIRST_PLAN) : await choosePlanOfQuery(query, sources, session);
+  const choices = running ? (running.plan ?? FIRST_PLAN) : await choosePlan(sources, session);
   const plan = planPersistent(query, sources, contextOf(session), { choices });
   if (plan.kind !== kind)
     throw new SqlError(`The result of this query is a ${plan.kind.toLowerCase()}. Use CREATE ${plan.kind}.`, at);

@@ -81,11 +81,7 @@ export async function draftSource(statement: CreateSource, text: string, session
   const shape = found ?? { partitions: requested.partitions!, replicas: requested.replicas ?? 1 };
   const parts = { name: name.text, kind, topic, ...shape, columns, keyFormat, valueFormat, readOnly, statement: text };
   const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs };
-  const source = {
-    ...defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at),
-    // A captured table that release 0.5 has declared keeps the types and text formats of that release when it is replaced.
-    hasFormerMeanings: existing?.hasFormerMeanings,
-  };
+  const source = defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at);
   if (existing) {
     checkReplacement(existing, source, at);
     checkHasNoQuery(existing, session, statement);

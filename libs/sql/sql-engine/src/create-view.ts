@@ -14,23 +14,21 @@ import {
   formatStatement,
   materializerOf,
   parseStatement,
+  planView,
   quoteName,
   type Source,
   SqlError,
   type StatementOf,
+  VIEW_SEMANTICS,
   type ViewPlan,
   WithClause,
   withNullableKey,
 } from "@moldau/sql";
-import { keepsEarlierFormat } from "./command-formats";
 import { checkNoLoop, definitionOf } from "./create-query";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
 import { resolveSources } from "./infer-source";
-import { planWithForms } from "./plan-view";
-import type { Session } from "./session";
-
-/** The command version of a view that follows commits. A server of release 0.5 stops at such a command. */
-const FOLLOWS_COMMITS_VERSION = 4;
+import { contextOf, type Session } from "./session";
+import { lacksOrderOrSets } from "./update-view";
 
 /** Checks and plans CREATE VIEW without changing anything. The draft's `complete` creates the view's topic and schemas. */
 export async function draftView(statement: StatementOf<"createView">, text: string, session: Session): Promise<Draft> {
@@ -45,7 +43,7 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   const clause = new WithClause(statement);
   const sources = await resolveSources(statement.query, session);
   if (existing) checkNoCycle(existing, sources, session, at);
-  const { plan, hasFormerMeanings, isExtended } = await planWithForms(statement, sources, session);
+  const plan = planView(statement, sources, contextOf(session, "standard"));
   const topic =
     clause.topic() ??
     existing?.topic ??
@@ -78,32 +76,22 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
     valueFormat,
   } as const;
   const obstacle = await obstacleToCommits(sources, shape.partitions, session);
-  const canFollow = readsCapture(sources) && obstacle === undefined;
-  const isRepeated = existing !== undefined && materializerOf(catalog, name.text)?.select === select;
-  const replacesOtherDefinition = existing !== undefined && !isRepeated;
-  const canRunInRelease05 = !replacesOtherDefinition && !plan.hasLaterForms() && !isExtended;
-  // Release 0.5 cannot read the command of a view that follows commits. While the service may still return to that release, the
-  // view therefore does not follow them. A service with a capture already needs release 0.6, so this affects only other
-  // connectors, whose commits are merely estimated.
-  const staysCompatible =
-    canFollow && canRunInRelease05 && (await keepsEarlierFormat(session, FOLLOWS_COMMITS_VERSION));
-  const isShared =
-    canFollow && !staysCompatible && (await session.canShare?.({ select, sources, topic: found && topic }));
+  const followsCommits = readsCapture(sources) && obstacle === undefined;
+  const isShared = followsCommits && (await session.canShare?.({ select, sources, topic: found && topic }));
   const view = {
     ownsTopic: existing?.view?.ownsTopic ?? !found,
-    followsCommits: canFollow && !staysCompatible,
+    followsCommits,
     isShared: isShared || undefined,
     generation: existing && (existing.view?.generation ?? 0) + 1,
   };
-  const sink = {
-    ...withNullableKey(defineSource({ ...parts, view, readOnly: false, statement: text }, clause, {}, at), at),
-    hasFormerMeanings: sources.some((source) => source.hasFormerMeanings) || undefined,
-  };
+  const sink = withNullableKey(defineSource({ ...parts, view, readOnly: false, statement: text }, clause, {}, at), at);
   if (existing) {
-    // The stored query has the semantics of release 0.6 for a construct that is now evaluated differently.
-    const isCorrected = plan.hasExtendedForms && !materializerOf(catalog, name.text)?.hasExtendedForms;
-    const retyped = retypedColumnOf(plan, sources, materializerOf(catalog, name.text)?.sources ?? []);
-    if (isRepeated && !hasGain(existing, sink, isCorrected || retyped !== undefined)) {
+    const stored = materializerOf(catalog, name.text);
+    const retyped = retypedColumnOf(plan, sources, stored?.sources ?? []);
+    if (
+      stored?.select === select &&
+      !hasGain(existing, sink, lacksOrderOrSets(stored, plan) || retyped !== undefined)
+    ) {
       if (retyped !== undefined)
         session.warn?.(
           `${quoteName(name.text)} still reads ${retyped} with its former type, because the view's columns cannot change. Drop the view, and create it again.`,
@@ -116,10 +104,6 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   }
   if (readsCapture(sources) && obstacle !== undefined && !(requested.partitions! > 1))
     session.warn?.(`${quoteName(name.text)} can show a part of a database transaction, because ${obstacle}.`);
-  if (staysCompatible)
-    session.warn?.(
-      `${quoteName(name.text)} can show a part of a database transaction, because servers of release 0.5 must be able to run it. Create it again with OR REPLACE after the upgrade is finalized.`,
-    );
   plan.into(sink);
   // Operators are stored as calls, which nest deeper. A text that servers could not parse must not be stored.
   parseStatement(select);
@@ -132,9 +116,7 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
       sink: created,
       ...definitionOf(select, sources, session),
       dialect: "standard",
-      viewVersion: hasFormerMeanings ? undefined : 2,
-      hasLaterForms: plan.hasLaterForms() || undefined,
-      hasExtendedForms: isExtended || undefined,
+      ...VIEW_SEMANTICS,
     },
     replaces: existing?.statement,
   });

@@ -1,5 +1,3 @@
-import { parseStatement } from "@moldau/sql";
-import { prepare } from "./prepare";
 import { shop, Workbench } from "./testing/workbench";
 
 /** Returns a function that writes one row of a table, and returns the aggregates of all rows as text. */
@@ -100,14 +98,4 @@ describe("distinct values in sessions", () => {
     const entries = new Map(records.map(({ key, value }) => [String(key), value]));
     expect([...entries.values()].filter((value) => value !== null)).toHaveLength(3);
   });
-});
-
-it("stores a command that release 0.4 rejects only if the query needs it, and no such server is running", async () => {
-  const { session } = await shop();
-  const versionOf = async (text: string, hasOlder: boolean) =>
-    (await prepare(parseStatement(text), { ...session, hasOlderServers: async () => hasOlder })).version;
-  expect(await versionOf(VISITORS, false)).toBe(3);
-  expect(await versionOf("CREATE TYPE instant AS TIMESTAMP (6);", false)).toBe(3);
-  expect(await versionOf(VISITORS, true)).toBe(2);
-  expect(await versionOf(VISITORS.replace("DISTINCT", ""), false)).toBe(2);
 });

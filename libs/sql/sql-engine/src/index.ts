@@ -1,10 +1,8 @@
-export { keepsEarlierFormat } from "./command-formats";
 export { inferSource, resolveSources } from "./infer-source";
 export { recordOfValues, type RowWriter, rowWriter } from "./insert-values";
 export { kafkaPorts, registryPort } from "./kafka-ports";
 export { type MemoryPorts, memoryPorts } from "./memory-ports";
 export { KEY_PLACEMENT } from "./plan-choices";
-export { COLUMN_MEANINGS, withPlainFallback, withPlainTypes } from "./plain-types";
 export * from "./ports";
 export { type CommandStatement, deleteTopicOf, isCommand, prepare, type PrepareOptions } from "./prepare";
 export { codecOf, formatOfRole, type Role, rowSerde } from "./row-serde";
@@ -22,4 +20,5 @@ export {
   type TopologyOptions,
   viewPlanOf,
 } from "./topologies";
+export { updateOfView } from "./update-view";
 export type { Materialization } from "@moldau/sql";

@@ -20,7 +20,6 @@ import {
 import { type Ports, type Sample, subjectOf } from "./ports";
 import type { Role } from "./row-serde";
 import { columnsOfSchema, inUpperCase } from "./schemas";
-import { withPlainTypes } from "./plain-types";
 import type { Session } from "./session";
 
 interface Inferred {
@@ -31,7 +30,7 @@ interface Inferred {
 /** The sources of FROM and of each JOIN. A name that the catalog lacks is a topic, whose case does not matter. */
 export async function resolveSources(
   query: Query | ViewQuery,
-  { catalog, ports, plainMeanings }: Pick<Session, "catalog" | "ports" | "plainMeanings">,
+  { catalog, ports }: Pick<Session, "catalog" | "ports">,
 ): Promise<Source[]> {
   const resolve = async (name: Name) => {
     const topics = await ports.topics.list();
@@ -53,7 +52,7 @@ export async function resolveSources(
     // A query in the standard dialect lists a declared source once, however often it names it.
     if (!upper || !sources.includes(declared!)) sources.push(declared ?? (await resolve(name)));
   }
-  return sources.map((source) => withPlainTypes(source, { plainMeanings }));
+  return sources;
 }
 
 /**

@@ -32,10 +32,10 @@ describe("a new query leaves a source in place", () => {
     return planOf(await bench.run(COUNTS.replace("orders", "s")));
   };
   const COPY = "CREATE STREAM s AS SELECT * FROM orders;";
-  const NONE = { version: 3, placedTopics: [] };
+  const NONE = { version: 4, placedTopics: [] };
 
   it("if a query has created its topic", async () => {
-    expect(await over(COPY)).toEqual({ version: 3, placedTopics: ["S"] });
+    expect(await over(COPY)).toEqual({ version: 4, placedTopics: ["S"] });
   });
 
   it("unless that topic has got more partitions", async () => {

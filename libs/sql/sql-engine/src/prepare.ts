@@ -22,12 +22,10 @@ import {
   topicsOf,
   unknownName,
 } from "@moldau/sql";
-import { checkFormatOf } from "./command-formats";
 import { draftCreateAs, draftInsert } from "./create-query";
 import { draftAlteration, draftSource } from "./create-source";
 import { draftView } from "./create-view";
 import type { Draft } from "./draft";
-import { withPlainFallback } from "./plain-types";
 import { subjectOf } from "./ports";
 import { formatOfRole } from "./row-serde";
 import { hasSchemas } from "./schemas";
@@ -68,12 +66,11 @@ export async function prepare(statement: Statement, session: Session, options: P
   const { text = formatStatement(statement) } = options;
   // The errors of a plan name columns and types, so the sources are authorized before they are analyzed.
   await options.authorize?.(declaredTopicsOf(statement, session));
-  const draft = await withPlainFallback(session, (reading) => draftOf(statement, text.trim(), reading));
+  const draft = await draftOf(statement, text.trim(), session);
   await options.authorize?.(topicsOf(draft.change));
   const command = commandOf(draft.change, text);
   // The result is discarded. This only checks that the command applies to the catalog, before any topic is created.
   applyCommand(session.catalog, command);
-  await checkFormatOf(command, session);
   return commandOf(draft.complete && !options.dryRun ? await draft.complete() : draft.change, text);
 }
 

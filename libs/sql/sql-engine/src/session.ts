@@ -2,16 +2,18 @@
 // file also builds its context from a session: the clock, random numbers, serdes, and the flags that select the semantics of
 // expressions.
 import { createHash, randomUUID } from "node:crypto";
-import type { DatabaseMeaning, DataType } from "@moldau/rows";
-import type {
-  Catalog,
-  Environment,
-  FunctionRegistry,
-  LogEntry,
-  PlanContext,
-  Properties,
-  QueryDefinition,
-  Source,
+import type { DataType } from "@moldau/rows";
+import {
+  type Catalog,
+  type Environment,
+  type FunctionRegistry,
+  type LogEntry,
+  type PlanContext,
+  type Properties,
+  type QueryDefinition,
+  type Semantics,
+  semanticsOf,
+  type Source,
 } from "@moldau/sql";
 import type { Ports, RegistryPort } from "./ports";
 import { rowSerde, type Warn } from "./row-serde";
@@ -23,10 +25,6 @@ export interface Session {
   readonly ports: Ports;
   readonly functions: FunctionRegistry;
   readonly properties?: Properties | undefined;
-  /** Whether a running server of the service would stop at a command of this version. */
-  readonly hasOlderServers?: ((version: number) => Promise<boolean>) | undefined;
-  /** Whether the service can still return to a release that would stop at a command of this version. */
-  readonly allowsRollback?: ((version: number) => Promise<boolean>) | undefined;
   /**
    * Whether a view can run in the graph of operators that the views of a capture share. `topic` is the topic of the view, if it
    * exists.
@@ -34,8 +32,6 @@ export interface Session {
   readonly canShare?:
     | ((view: { select: string; sources: readonly Source[]; topic?: string | undefined }) => Promise<boolean>)
     | undefined;
-  /** The database types, such as uuid or citext, whose columns this statement reads as plain text or numbers. */
-  readonly plainMeanings?: readonly DatabaseMeaning[] | undefined;
   /** The processing log. */
   readonly log?: ((entry: LogEntry) => void) | undefined;
   /** Receives the warnings about a statement while it is planned, possibly several times each. */
@@ -77,11 +73,8 @@ interface PlanOptions {
    */
   isSourceTable?: boolean;
   dialect?: Dialect;
-  /**
-   * Whether the standard dialect treats time zones, quoted aliases and some casts to text as release 0.5 did, instead of as
-   * PostgreSQL does. Persistent queries that were stored with those semantics keep them, because their stored rows depend on them.
-   */
-  hasFormerMeanings?: boolean;
+  /** Absent: the standard dialect follows PostgreSQL. */
+  semantics?: Semantics;
 }
 
 /** Builds the planner's context. `types` are the user-defined types, by name. */
@@ -89,7 +82,7 @@ export function planContext(
   { functions, log, warn, properties = {} }: Pick<Session, "functions" | "log" | "warn" | "properties">,
   types: ReadonlyMap<string, DataType>,
   registry: RegistryPort | undefined,
-  { isSourceTable = false, dialect, hasFormerMeanings }: PlanOptions = {},
+  { isSourceTable = false, dialect, semantics }: PlanOptions = {},
 ): PlanContext {
   return {
     functions,
@@ -99,7 +92,7 @@ export function planContext(
       ...environment,
       isStandard: dialect === "standard",
       isStrict: dialect === "standard",
-      hasFormerMeanings,
+      ...semantics,
       properties: new Map(Object.entries(properties)),
       warn,
       // `isKept` tells the processing log that the record was not skipped.
@@ -125,18 +118,12 @@ export function dialectOf({ properties }: Pick<Session, "properties">): Dialect 
   return properties?.["moldau.sql.dialect"] === "standard" ? "standard" : undefined;
 }
 
-/** The context of a new view, which always has the standard dialect. */
-export function contextOfView(session: Session, hasFormerMeanings: boolean): PlanContext {
-  const { catalog, ports } = session;
-  return planContext(session, catalog.types, ports.registry, { dialect: "standard", hasFormerMeanings });
-}
-
 /**
- * The context of any other new query. With `dialect`, it has that dialect and the current semantics. Without it, the query is
- * one that ksqlDB could also plan, and the session's properties choose its dialect. It then has `hasFormerMeanings`, because
- * the stored form of such a query has no field that could select later semantics.
+ * The context of a new query. With `dialect`, it is a view or a pull query in the syntax of views, and follows PostgreSQL. Without
+ * it, the query is one that ksqlDB could also plan. The session's properties then choose its dialect, and it has the semantics that
+ * it will have when it is read from its command.
  */
 export function contextOf(session: Session, dialect?: Dialect): PlanContext {
-  const options = dialect ? { dialect } : { dialect: dialectOf(session), hasFormerMeanings: true };
+  const options = dialect ? { dialect } : { dialect: dialectOf(session), semantics: semanticsOf({}) };
   return planContext(session, session.catalog.types, session.ports.registry, options);
 }

@@ -1,4 +1,4 @@
-import { type Command, parseStatement } from "@moldau/sql";
+import { parseStatement } from "@moldau/sql";
 import * as fc from "fast-check";
 import { prepare } from "./prepare";
 import { shop } from "./testing/workbench";
@@ -20,11 +20,11 @@ it("gives hopping windows the same results from slices as from a state for each 
       const window = `SIZE ${sizeMs} MILLISECONDS, ADVANCE BY ${advanceMs} MILLISECONDS, RETENTION 30 MILLISECONDS, GRACE PERIOD ${graceMs} MILLISECONDS`;
       const statement = parseStatement(`CREATE OR REPLACE TABLE w AS
       SELECT item, WINDOWSTART AS since, COUNT(*), MAX(n) FROM orders WINDOW HOPPING (${window}) GROUP BY item EMIT FINAL`);
-      const run = async (version: Command["version"]) => {
+      const run = async (version: 3 | 4) => {
         const bench = await shop();
-        const command = await prepare(statement, { ...bench.session, hasOlderServers: async () => version === 2 });
-        expect(command.version).toBe(version);
-        await bench.apply(command);
+        const command = await prepare(statement, bench.session);
+        if (command.kind !== "createQuery") throw new Error("not a query");
+        await bench.apply({ ...command, query: { ...command.query, plan: { version, placedTopics: [] } } });
         let [timestampMs, latestMs] = [0, 0];
         for (const { item, n, stepMs, restarts } of records) {
           timestampMs = Math.max(0, timestampMs + stepMs);
@@ -49,7 +49,7 @@ it("gives hopping windows the same results from slices as from a state for each 
           ofKey: [...view.fetch(["a"], { fromMs: latestMs - 29, toMs: latestMs - 2 })],
         };
       };
-      expect(await run(3)).toEqual(await run(2));
+      expect(await run(4)).toEqual(await run(3));
     },
   );
   await fc.assert(property, { numRuns: 25, endOnFailure: true });

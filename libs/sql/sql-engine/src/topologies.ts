@@ -13,6 +13,7 @@ import {
   type Query,
   type QueryDefinition,
   type QueryTopology,
+  semanticsOf,
   type Source,
   type StatementOf,
   TimestampError,
@@ -29,16 +30,12 @@ export interface TopologyOptions extends Pick<Session, "functions" | "log">, Pic
   readonly registry?: RegistryPort | undefined;
 }
 
-function contextOfQuery(
-  { properties, types, kind, dialect, viewVersion }: QueryDefinition,
-  options: TopologyOptions,
-): PlanContext {
+function contextOfQuery(query: QueryDefinition, options: TopologyOptions): PlanContext {
+  const { properties, types, kind, dialect } = query;
   return planContext({ ...options, properties }, new Map(types), options.registry, {
     isSourceTable: kind === "SOURCE",
     dialect,
-    // Only a view with the current time zones and text formats has a `viewVersion`. All other queries keep those of release
-    // 0.5.
-    hasFormerMeanings: viewVersion === undefined,
+    semantics: semanticsOf(query),
   });
 }
 
@@ -57,7 +54,7 @@ export function planOf(query: QueryDefinition, options: TopologyOptions): Persis
 export function viewPlanOf(query: QueryDefinition, options: TopologyOptions): ViewPlan {
   const context = { ...contextOfQuery(query, options), onColumn: options.onColumn };
   const statement = parseStatement(query.select) as StatementOf<"createView">;
-  return planView(statement, query.sources, context, { isExtended: query.hasExtendedForms });
+  return planView(statement, query.sources, context);
 }
 
 /** @throws SqlError if a function or the registry that the query needs is missing */

@@ -219,11 +219,6 @@ it("is dropped with CASCADE, as are the other queries that depend on a source", 
   expect([[...bench.catalog.sources.keys()], bench.catalog.queries.size]).toEqual([["RETURNS", "MAKERS"], 0]);
 });
 
-it("is not stored while a server of an earlier release runs", async () => {
-  const session = { ...(await shop()).session, hasOlderServers: async () => true };
-  await expect(prepare(parseStatement(`CREATE ${BY_CITY}`), session)).rejects.toThrow("Upgrade all servers");
-});
-
 it.each([
   ["ksql", "a!,0 | b!,0"],
   ["standard", ",2 | b!,"],

@@ -16,15 +16,7 @@ import {
   type StatementOf,
   type ViewQuery,
 } from "@moldau/sql";
-import {
-  COLUMN_MEANINGS,
-  contextOf,
-  recordOfValues,
-  resolveSources,
-  type Session,
-  withPlainFallback,
-  withPlainTypes,
-} from "@moldau/sql-engine";
+import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
 import type { CatalogNeeds, QueryHost } from "./host";
 import { insertsStream } from "./http/inserts-stream";
 import {
@@ -289,10 +281,7 @@ export class TransientQueries {
     const { authorization } = request.headers;
     const errors = new RecordErrors((entry) => host.onRecordError(entry, topics));
     const reporting: Session = { ...session, log: errors.log, warn: (message) => errors.note(message) };
-    const query = await withPlainFallback(reporting, (reading) => {
-      const read = sources.map((source) => withPlainTypes(source, reading));
-      return prepare({ caller, authorization, session: reading, settings, sources: read });
-    });
+    const query = await prepare({ caller, authorization, session: reporting, settings, sources });
     if (stale.length > 0) addWarningHeader(response, stale.join(" "));
     const formatOf = (id: string) => {
       const format = resultFormat(path, contentType, id, query);
@@ -321,14 +310,15 @@ export class TransientQueries {
     const caller = await host.authenticate(request);
     const body = await this.bodies.withBody(request, parseTableRowsRequest);
     const { sql, partition, dialect = "ksql", pin } = body;
-    const plainMeanings = COLUMN_MEANINGS.filter((meaning) => body.plainMeanings?.includes(meaning));
+    // A server of 0.7 sends this for a query that it reads with other types. Ignoring it would filter by other rules on each server.
+    if (body.plainMeanings?.length)
+      throw new HttpError(400, `The query needs a cast of its ${body.plainMeanings.join(" and ")} columns.`);
     const statement = parseStatement(sql);
     if (statement.kind !== "query" || !statement.from)
       throw new HttpError(400, "The statement must be a query on a table.");
     const session = await this.session(caller, { "moldau.sql.dialect": dialect });
-    const declared = session.catalog.sources.get(statement.from.name.text);
-    if (declared === undefined) throw new HttpError(503, "this server does not know the table yet");
-    const source = withPlainTypes(declared, { plainMeanings });
+    const source = session.catalog.sources.get(statement.from.name.text);
+    if (source === undefined) throw new HttpError(503, "this server does not know the table yet");
     await host.authorize(caller, "READ", [source.topic]);
     const scan = scanOf(statement, source, pullContext(contextOf(this.withLog(session, [source.topic])), [source]));
     const columns = rowFieldsOf(source);

@@ -40,8 +40,9 @@ import { Authorizer } from "./security/authorizer";
 import { CallerClients } from "./security/caller-clients";
 import { Admission } from "./shared-views/admission";
 import { SharedViews } from "./shared-views/shared-views";
+import { updateSharedViews } from "./shared-views/view-updates";
 import type { SqlNode } from "./sql-node";
-import { canRebuildViews, defineProcessingLog, rebuildView } from "./statements/run-command";
+import { defineProcessingLog, replaceQueryOfView } from "./statements/run-command";
 
 export interface OpenSqlServer {
   readonly handle: Handler;
@@ -201,13 +202,14 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
       incidents,
       internalTopicConfigs,
       awaitRelease: (sequence) => node.cleaner.awaitRelease(sequence),
-      canRebuild: () => canRebuildViews(node),
-      rebuild: async (id, followsCommits) =>
-        store.election.isLeader ? rebuildView(node, id, followsCommits) : undefined,
+      rebuild: async (queryId, followsCommits) =>
+        store.election.isLeader
+          ? replaceQueryOfView(node, queryId, { kind: "rebuildView", queryId, followsCommits })
+          : undefined,
     }),
     runtime,
     sharedViews,
-    admission: new Admission(store, marks, incidents, settings),
+    admission: new Admission(store, marks, incidents, settings, () => updateSharedViews(node)),
     captures: new CaptureWatch(marks, store, settings.log),
     sharedIncidents: new SharedIncidents(store, incidents, settings),
     cleaner: new ClusterCleaner(store, groups, settings, sharedViews),

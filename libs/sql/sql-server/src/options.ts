@@ -69,7 +69,7 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   /** Receives the spans of persistent queries. Default: `tracing`. */
   querySpans?: RecordSpans | undefined;
   probation?: Probation | undefined;
-  /** Whether views run in the shared graph if they can. Default: once no rollback can need their changelogs. */
+  /** Whether views run in the shared graph if they can. Default: true. */
   sharesViews?: boolean | undefined;
   /** The state of the shared graph beyond this size moves to disk. Default: half of the heap's limit. */
   viewMemoryBytes?: number | undefined;

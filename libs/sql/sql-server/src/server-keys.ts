@@ -116,7 +116,7 @@ export const SERVER_KEYS = {
   "ksql.streams.statestore.cache.max.bytes": { type: "long", min: 0, aliases: ["statestore.cache.max.bytes"] },
   "moldau.views.shared": {
     type: "boolean",
-    defaultText: "`true`; with Apache Kafka, `false`",
+    defaultText: "`true`",
     documentation: "Whether views join the [shared graph](views.md#the-shared-graph) if they can.",
   },
   "moldau.views.memory.bytes": {

@@ -4,7 +4,6 @@ import type { Session } from "@moldau/sql-engine";
 import type { StreamsRuntime } from "@moldau/streams";
 import type { CaptureWatch } from "./captures/capture-watch";
 import type { CommandStore } from "./commands/command-store";
-import { formatLimitsOf } from "./commands/format-limits";
 import type { ConnectClient } from "./connectors/connect-client";
 import type { NodeSettings } from "./options";
 import type { ClusterCleaner } from "./persistent/clean-up";
@@ -44,7 +43,6 @@ export function sessionOf(node: SqlNode, caller: Caller, properties: Readonly<Re
     catalog: node.store.state.catalog,
     ports: node.clients.of(caller).ports,
     functions: node.functions,
-    ...formatLimitsOf(node.store),
     canShare: node.admission.canShare,
     properties: { ...node.settings.properties, ...properties },
   };

@@ -10,7 +10,6 @@ export * from "./transient";
 export { commonType } from "./values/common-type";
 export { compareValues, identityOf, valuesEqual } from "./values/compare";
 export { type Converter, converterOf } from "./values/convert";
-export { MeaningError, withoutMeanings } from "./values/meanings";
 export { textOf } from "./values/text";
 export { budgetOf } from "./values/row-budget";
 export { planView, type ViewPlan } from "./views/view-plan";

@@ -29,13 +29,7 @@ export class PeerClient {
     visit: RowVisitor,
   ): Promise<void> {
     const dialect = session.properties?.["moldau.sql.dialect"];
-    const body = {
-      sql: formatStatement(filterOf(query)),
-      partition,
-      dialect,
-      pin,
-      plainMeanings: session.plainMeanings,
-    };
+    const body = { sql: formatStatement(filterOf(query)), partition, dialect, pin };
     const response = await this.open({ url, path: TABLE_ROWS_PATH, authorization }, body, run);
     try {
       if (response.warning !== undefined) run.warnOfStaleness([response.warning]);

@@ -12,7 +12,6 @@ import {
   type Source,
   sortInSteps,
 } from "@moldau/sql";
-import { COLUMN_MEANINGS, withPlainTypes } from "@moldau/sql-engine";
 import type { SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { PartitionSpan } from "../reads/cursor";
@@ -233,8 +232,7 @@ export class TableCache {
 
   private copyOf(source: Source, used: RowScan["used"], topicId: string): Copy {
     const name = JSON.stringify([source.name, used && [...used]]);
-    // Queries that read a column as plain text share the copy with those that heed its meaning.
-    const origin = `${topicId} ${JSON.stringify(withPlainTypes(source, { plainMeanings: COLUMN_MEANINGS }))}`;
+    const origin = `${topicId} ${JSON.stringify(source)}`;
     const known = this.copies.get(name);
     const errors = new RecordErrors();
     const copy =

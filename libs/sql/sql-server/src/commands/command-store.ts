@@ -16,8 +16,6 @@ import {
   commandRecord,
   type IncidentRecord,
   incidentRecord,
-  type OriginRecord,
-  originRecord,
   parseRecord,
   type ServerRecord,
   serverRecord,
@@ -36,8 +34,6 @@ export interface StoreEvents {
 const CATCH_UP_MS = 5_000;
 const SIGN_OFF_MS = 1_000;
 const ELECTION_POLL_MS = 100;
-/** The `commandVersion` of release 0.5. */
-const RELEASE_0_5_VERSION = 3;
 
 /** The command topic: the service's statements, which only the leader writes, one record of each server, and incidents. */
 export class CommandStore {
@@ -56,9 +52,6 @@ export class CommandStore {
   private readonly producer: Producer;
   private failure: Error | undefined;
   private isClosed = false;
-  private hasOrigin = false;
-  /** The `commandVersion` of each server record that has been read. */
-  private readonly serverVersions = new Set<number>();
   private onFailure: ((error: Error) => void) | undefined;
 
   private constructor(private readonly settings: NodeSettings) {
@@ -135,7 +128,6 @@ export class CommandStore {
    * the last command whose terminated queries this server has stopped.
    */
   async announce(released: number): Promise<void> {
-    await this.recordOrigin();
     await this.send(
       serverRecord(this.settings.nodeName, {
         url: this.settings.url,
@@ -188,36 +180,12 @@ export class CommandStore {
     try {
       if (record.kind === "command") this.applyCommand(record.value);
       else if (record.kind === "incident") setOrDelete(this.incidents, stored.key, record.value);
-      else if (record.kind === "origin") this.applyOrigin(record.value);
-      else this.applyServer(record.name, record.value);
+      else setOrDelete(this.servers, record.name, record.value);
     } finally {
       this.changed.notify();
     }
     if (record.kind === "server") this.events?.onServer();
     return record.kind === "command";
-  }
-
-  /**
-   * Writes the origin record if a server of release 0.5 has run. If no later release has run yet, the record makes the existing
-   * captured tables and views keep the types, time zones and text formats of 0.5. It must precede this server's own record,
-   * which would count as evidence of a later release.
-   */
-  private async recordOrigin(): Promise<void> {
-    if (this.hasOrigin || Math.min(...this.serverVersions) > RELEASE_0_5_VERSION) return;
-    const hasFormerMeanings = Math.max(this.state.highestVersion, ...this.serverVersions) <= RELEASE_0_5_VERSION;
-    await this.send(originRecord({ hasFormerMeanings }));
-    await this.changed.until(() => this.hasOrigin, CATCH_UP_MS);
-  }
-
-  private applyOrigin({ hasFormerMeanings }: OriginRecord): void {
-    this.hasOrigin = true;
-    if (hasFormerMeanings) this.state.keepFormerMeanings();
-  }
-
-  private applyServer(name: string, server: ServerRecord | null): void {
-    // A record without a version comes from a server that applies at most version 2.
-    if (server) this.serverVersions.add(server.commandVersion ?? 2);
-    setOrDelete(this.servers, name, server);
   }
 
   /**

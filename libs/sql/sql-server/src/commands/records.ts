@@ -1,6 +1,6 @@
 // The records of the command topic, from which every server derives the state of the service. The first part of a key gives the
-// kind: "command" (a statement), "server" (a running server), "incident" (a reason why a result may be wrong) or "origin".
-// Stored fields never change their meaning, because servers of other releases read them.
+// kind: "command" (a statement), "server" (a running server) or "incident" (a reason why a result may be wrong). Other kinds are
+// ignored. Stored fields never change their meaning, because servers of other releases read them.
 import { randomUUID } from "node:crypto";
 import type { StoredRecord } from "@moldau/services-kit";
 import { COMMAND_LOG_VERSION, type LoggedCommand, loggedCommand } from "@moldau/sql";
@@ -46,21 +46,10 @@ export interface ServerRecord {
   readonly url: string;
   /** The server has stopped all queries that the commands up to this number have terminated. */
   readonly released: number;
-  /** Whether the server can commit offsets to a group that has a member. With at-least-once, release 0.3 cannot. */
-  readonly commitsBesideMember?: boolean;
-  /** The highest version of commands that it applies. Absent: at most 2. */
-  readonly commandVersion?: number;
-}
-
-/**
- * Records whether the commands before it come from release 0.5, whose captured tables and views keep that release's types, time
- * zones and text formats. The commands of 0.5 and 0.6 look alike, and only the records of their servers differ. Compaction
- * removes those, so the first later server that finds one of 0.5 writes this record. Earlier releases ignore it.
- */
-export interface OriginRecord {
-  readonly version: number;
-  /** Only servers of release 0.5 or earlier have run before this record. */
-  readonly hasFormerMeanings: boolean;
+  /** A leader of 0.7 protects the offsets of queries with at-least-once only if every server has this. */
+  readonly commitsBesideMember: true;
+  /** The highest version of commands that it applies. A leader must not store a later one while this server runs. */
+  readonly commandVersion: number;
 }
 
 export const INCIDENT_KINDS = [
@@ -88,7 +77,6 @@ export type ParsedRecord =
   | { readonly kind: "command"; readonly value: CommandRecord }
   | { readonly kind: "server"; readonly name: string; readonly value: ServerRecord | null }
   | { readonly kind: "incident"; readonly value: IncidentRecord | null }
-  | { readonly kind: "origin"; readonly value: OriginRecord }
   | { readonly kind: "unknown" };
 
 export function commandRecord(value: Omit<CommandRecord, "version">): StoredRecord {
@@ -97,10 +85,6 @@ export function commandRecord(value: Omit<CommandRecord, "version">): StoredReco
 
 export function serverRecord(name: string, value: Omit<ServerRecord, "version"> | null): StoredRecord {
   return { key: `server/${name}`, value: value && JSON.stringify({ version: COMMAND_LOG_VERSION, ...value }) };
-}
-
-export function originRecord(value: Omit<OriginRecord, "version">): StoredRecord {
-  return { key: "origin", value: JSON.stringify({ version: COMMAND_LOG_VERSION, ...value }) };
 }
 
 export function incidentKey(applicationId: string, kind: IncidentKind): string {
@@ -125,6 +109,5 @@ export function parseRecord({ key, value }: StoredRecord): ParsedRecord {
   if (kind === "server") return { kind, name, value: JSON.parse(value ?? "null") as ServerRecord | null };
   if (kind === "incident") return { kind, value: JSON.parse(value ?? "null") as IncidentRecord | null };
   if (kind === "command" && value !== null) return { kind, value: JSON.parse(value) as CommandRecord };
-  if (kind === "origin" && value !== null) return { kind, value: JSON.parse(value) as OriginRecord };
   return { kind: "unknown" };
 }

@@ -1,5 +1,5 @@
 import { BoundedMap } from "@moldau/base";
-import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery, type Source } from "@moldau/sql";
+import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery } from "@moldau/sql";
 import type { Grant } from "../security/acl-grants";
 import type { CommandRecord, Launch } from "./records";
 
@@ -28,8 +28,6 @@ export class ServiceState {
   catalog: Catalog = EMPTY_CATALOG;
   /** The number of the last command. */
   sequence = -1;
-  /** The newest format among the commands. */
-  highestVersion = 0;
   readonly queries = new Map<string, StoredQuery>();
   /** The application ids of terminated queries, with the number of the command that has terminated each. */
   readonly terminated = new Map<string, number>();
@@ -49,21 +47,12 @@ export class ServiceState {
     const { sequence, commandId, principal } = record;
     if (sequence !== this.sequence + 1) throw new Error(`it has the number ${sequence}, not ${this.sequence + 1}`);
     this.sequence = sequence;
-    this.highestVersion = Math.max(this.highestVersion, record.command.version);
     try {
       this.statuses.set(commandId, { principal, ...this.execute(record) });
     } catch (error) {
       this.statuses.set(commandId, { principal, status: "ERROR", message: (error as Error).message, queryId: null });
       throw error;
     }
-  }
-
-  /** Makes the captured tables and views that exist so far keep the types, time zones and text formats of release 0.5. */
-  keepFormerMeanings(): void {
-    const marked = (source: Source): Source =>
-      source.changeFormat || source.view ? { ...source, hasFormerMeanings: true } : source;
-    const sources = new Map([...this.catalog.sources].map(([name, source]) => [name, marked(source)]));
-    this.catalog = { ...this.catalog, sources };
   }
 
   private execute(record: CommandRecord): CommandStatus {

@@ -18,10 +18,9 @@ export function reasonOf({ stage, kind, isKept }: LogEntry): DropReason {
   return kind ?? (isKept ? "suspect" : BY_STAGE[stage]);
 }
 
-/** A server of an earlier release reports no counts. */
-export function sumOfDrops(all: readonly (DropCounts | undefined)[]): DropCounts {
+export function sumOfDrops(all: readonly DropCounts[]): DropCounts {
   const sums: Record<string, number> = {};
-  for (const [reason, count] of all.flatMap((each) => Object.entries(each ?? {}))) {
+  for (const [reason, count] of all.flatMap((each) => Object.entries(each))) {
     sums[reason] = (sums[reason] ?? 0) + count;
   }
   return sums;

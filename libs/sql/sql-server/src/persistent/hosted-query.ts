@@ -41,7 +41,6 @@ export interface QueryServices {
   readonly internalTopicConfigs: Readonly<Record<string, string>>;
   /** Resolves when no server runs a query that the commands up to this number have ended. */
   awaitRelease(sequence: number): Promise<void>;
-  canRebuild(this: void): Promise<boolean>;
   /** Does nothing unless this server is the leader. */
   rebuild(queryId: string, followsCommits: boolean): Promise<void>;
 }
@@ -297,7 +296,7 @@ export class HostedQuery {
       return this.running?.execution.pause();
     }
     if (this.isDueForCheck) {
-      const warning = await this.stoppingIfRejected(checkView(this.query, this.services));
+      const warning = await this.stoppingIfRejected(checkView(this.query, this.services.admin));
       if (warning !== undefined && !this.hasIncident("lost_input")) this.onLoss(warning);
       this.checkedMs = performance.now();
     }

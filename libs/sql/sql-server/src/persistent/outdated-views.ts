@@ -20,10 +20,7 @@ export class OutdatedView extends Error {
 }
 
 /** Resolves with a warning if the view may have missed deletes, but cannot get a new query. @throws OutdatedView */
-export async function checkView(
-  query: StoredQuery,
-  { admin, canRebuild }: { readonly admin: Admin; canRebuild(this: void): Promise<boolean> },
-): Promise<string | undefined> {
+export async function checkView(query: StoredQuery, admin: Admin): Promise<string | undefined> {
   const { followsCommits = false } = query.sink.view!;
   const topics = await describeExisting(
     admin,
@@ -49,9 +46,8 @@ export async function checkView(
       .filter((each) => policies.get(each.topic) !== "compact")
       .flatMap((each) => Array.from({ length: each.partitions }, (_, partition) => ({ topic: each.topic, partition })));
     const starts = expiring.length === 0 ? [] : [...(await admin.listOffsets(expiring, "earliest")).values()];
-    const warning = `The view may have surplus rows, because ${reason}. It is not computed again, because`;
-    if (starts.some((start) => start !== 0)) return `${warning} retention has deleted other records of its sources.`;
-    if (!(await canRebuild())) return `${warning} that would prevent a rollback to release 0.5.`;
+    if (starts.some((start) => start !== 0))
+      return `The view may have surplus rows, because ${reason}. It is not computed again, because retention has deleted other records of its sources.`;
     throw new OutdatedView(reason, followsCommits);
   }
   return undefined;

@@ -7,7 +7,7 @@ const SESSION_TIMEOUT_MS = 60_000;
 /**
  * The leader keeps a member in the group of each query, so that the cluster rejects the deletion of the group and changes
  * of its offsets. Such a group accepts the commits of other servers only in transactions. With at-least-once, there is
- * therefore no member unless every server can use them.
+ * therefore no member unless the servers may use them.
  */
 export function holderOfQueryGroups(settings: NodeSettings, store: CommandStore): GroupHolder {
   const { client, runtime, log } = settings;
@@ -25,7 +25,7 @@ export function holderOfQueryGroups(settings: NodeSettings, store: CommandStore)
     : holder;
 }
 
-/** The result tells whether all servers can commit in transactions, and rejects while that is unknown. */
+/** The result tells whether the servers can commit in transactions, and rejects while that is unknown. */
 function transactionCheck({ prefix, log }: NodeSettings, store: CommandStore): () => Promise<boolean> {
   let isPermitted: boolean | undefined;
   let hasWarned = false;
@@ -36,27 +36,17 @@ function transactionCheck({ prefix, log }: NodeSettings, store: CommandStore): (
     throw error;
   };
   return async () => {
-    isPermitted ??= await store.admin.fenceProducer(`${prefix}tasks-check`).then(() => true, onRejected);
-    return isPermitted && (await store.liveServers()).every((server) => server.commitsBesideMember);
+    return (isPermitted ??= await store.admin.fenceProducer(`${prefix}tasks-check`).then(() => true, onRejected));
   };
 }
 
 /** Checks the condition once for all calls of `hold` that arrive together. The caller repeats them. */
 function holdingIf(mayHold: () => Promise<boolean>, holder: GroupHolder): GroupHolder {
   const requested = new Map<string, readonly string[]>();
-  const held = new Set<string>();
   let checking: Promise<unknown> | undefined;
-  const release = async (groupId: string): Promise<void> => {
-    requested.delete(groupId);
-    await holder.release(groupId);
-    held.delete(groupId);
-  };
   const check = async (): Promise<void> => {
-    if (!(await mayHold())) return void (await Promise.all([...held].map(release)));
-    for (const [groupId, topics] of requested) {
-      held.add(groupId);
-      holder.hold(groupId, topics);
-    }
+    if (!(await mayHold())) return;
+    for (const [groupId, topics] of requested) holder.hold(groupId, topics);
     requested.clear();
   };
   return {
@@ -66,7 +56,10 @@ function holdingIf(mayHold: () => Promise<boolean>, holder: GroupHolder): GroupH
         .catch(() => undefined)
         .finally(() => (checking = undefined));
     },
-    release,
+    release(groupId) {
+      requested.delete(groupId);
+      return holder.release(groupId);
+    },
     close: () => holder.close(),
   };
 }

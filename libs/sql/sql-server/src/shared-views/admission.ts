@@ -3,17 +3,13 @@
 // it, and periodically moves the existing views that qualify.
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { commandOf, type Source } from "@moldau/sql";
-import { keepsEarlierFormat } from "@moldau/sql-engine";
 import type { CommitMarks } from "../captures/commit-marks";
 import type { CommandStore } from "../commands/command-store";
-import { formatLimitsOf } from "../commands/format-limits";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import type { Incidents } from "../persistent/incidents";
 import { describeExisting } from "../persistent/start-offsets";
 
-/** The command version of shared views. A server of an earlier release stops at such a command. */
-const SHARING_VERSION = 5;
 const CHECK_MS = 10_000;
 /** In the graph, a view gets the rows of another view before they are written to a topic, so these columns are not known yet. */
 const RECORD_COLUMN = /\bROW(?:TIME|PARTITION|OFFSET)\b/;
@@ -34,15 +30,19 @@ export class Admission {
     private readonly marks: CommitMarks,
     private readonly incidents: Incidents,
     private readonly settings: Pick<NodeSettings, "sharesViews" | "log">,
+    /** Called on the leader after each search for views that can move. */
+    private readonly afterMove: () => Promise<void>,
   ) {}
 
   /** Whether a new view that follows commits can run in the shared graph. */
   readonly canShare = async (view: Candidate): Promise<boolean> =>
-    this.hasFittingSources(view, new Set()) && (await this.isSharingAllowed()) && this.hasFittingTopics(view);
+    this.settings.sharesViews !== false && this.hasFittingSources(view, new Set()) && this.hasFittingTopics(view);
 
   /** On the leader, moves the stored views that can move. */
   startMove(): void {
+    if (!this.store.election.isLeader || this.settings.sharesViews === false) return;
     this.moving ??= this.move()
+      .then(this.afterMove)
       .catch(({ message }: Error) => this.settings.log("debug", `cannot move views yet, and will retry: ${message}`))
       .finally(() => (this.moving = undefined));
   }
@@ -61,7 +61,7 @@ export class Admission {
     const unshared = [...queries.values()].filter(({ sink }) => sink.view && !sink.view.isShared);
     const names = new Set(unshared.map(({ sink }) => sink.name));
     const candidates = unshared.filter((query) => query.sink.partitions === 1 && this.hasFittingSources(query, names));
-    if (!store.election.isLeader || candidates.length === 0 || !(await this.isSharingAllowed())) return;
+    if (candidates.length === 0) return;
     for (const query of unshared)
       if (!candidates.includes(query) || !(await this.keepsItsRows(query))) names.delete(query.sink.name);
     // A view moves only with the views that it reads, and with those that follow its commits.
@@ -81,18 +81,6 @@ export class Admission {
       await append({ commandId: "share/views/execute", command: commandOf({ kind: "shareViews", queryIds }, "") });
       this.settings.log("info", `these views move to the shared graph: ${[...names].join(", ")}`);
     });
-  }
-
-  /**
-   * Whether views may join the graph. That prevents a rollback, so it waits for finalization. With Apache Kafka, which cannot
-   * tell when an upgrade has ended, it also needs `sharesViews`.
-   */
-  private async isSharingAllowed(): Promise<boolean> {
-    const { store, settings } = this;
-    if (settings.sharesViews === false || (await keepsEarlierFormat(formatLimitsOf(store), SHARING_VERSION)))
-      return false;
-    if (settings.sharesViews) return true;
-    return (await store.admin.describeFeatures()).supported.some(({ name }) => name.startsWith("moldau."));
   }
 
   /**

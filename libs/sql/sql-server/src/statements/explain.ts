@@ -9,15 +9,7 @@ import {
   type Statement,
   type StatementOf,
 } from "@moldau/sql";
-import {
-  contextOf,
-  planSelect,
-  prepare,
-  resolveSources,
-  topologyOf,
-  withPlainFallback,
-  withPlainTypes,
-} from "@moldau/sql-engine";
+import { contextOf, planSelect, prepare, resolveSources, topologyOf } from "@moldau/sql-engine";
 import type { TransientQueries } from "@moldau/sql-queries";
 import type { StoredQuery } from "../commands/service-state";
 import { collectStatus, hostOf, type ServiceQueryStatus } from "../persistent/service-status";
@@ -111,10 +103,8 @@ async function explainSelect(query: Query, { node, caller, properties, text }: S
     "read",
     sources.map(({ topic }) => topic),
   );
-  const { columns, logical } = await withPlainFallback(session, (reading) => {
-    const read = sources.map((source) => withPlainTypes(source, reading));
-    return query.emit === undefined ? planTransient(query, read, contextOf(session)) : planSelect(query, read, session);
-  });
+  const { columns, logical } =
+    query.emit === undefined ? planTransient(query, sources, contextOf(session)) : planSelect(query, sources, session);
   return entityOf({
     ...EMPTY_DESCRIPTION,
     statementText: text,

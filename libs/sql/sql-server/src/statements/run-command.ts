@@ -2,6 +2,7 @@
 import { type Caller, CLUSTER, HttpError } from "@moldau/services-kit";
 import {
   applyCommand,
+  type CatalogChange,
   type Command,
   commandOf,
   dependentsOf,
@@ -12,9 +13,8 @@ import {
   type Statement,
   topicsOf,
 } from "@moldau/sql";
-import { deleteTopicOf, keepsEarlierFormat, prepare } from "@moldau/sql-engine";
+import { deleteTopicOf, prepare } from "@moldau/sql-engine";
 import type { Append } from "../commands/command-store";
-import { formatLimitsOf } from "../commands/format-limits";
 import type { CommandRecord, Launch } from "../commands/records";
 import { newApplicationId } from "../persistent/clean-up";
 import { requireExactlyOnce } from "../persistent/hosted-query";
@@ -24,9 +24,6 @@ import { type Access, type Grant, grantsOf } from "../security/acl-grants";
 import { sessionOf, type SqlNode } from "../sql-node";
 import { OFFSET_RESET } from "./query-properties";
 import type { Entity, StatementContext } from "./statement-context";
-
-/** The command version that a rebuild needs. */
-const REBUILD_VERSION = 4;
 
 /**
  * Authorizes and prepares a statement, and appends its command to the command topic. Topics are deleted afterwards, once no
@@ -65,22 +62,13 @@ export async function runCommand(statement: Statement, context: StatementContext
   };
 }
 
-/**
- * Whether the command that rebuilds a view may be stored. Release 0.5 would stop at it, and the server must not prevent a
- * rollback on its own initiative.
- */
-export async function canRebuildViews({ store }: SqlNode): Promise<boolean> {
-  return !(await keepsEarlierFormat(formatLimitsOf(store), REBUILD_VERSION));
-}
-
 /** On the leader: replaces the query of a view with one that reads its sources from the beginning, with the same owner and permissions. */
-export async function rebuildView(node: SqlNode, queryId: string, followsCommits: boolean): Promise<void> {
+export async function replaceQueryOfView(node: SqlNode, queryId: string, change: CatalogChange): Promise<void> {
   const { store } = node;
   await store.change(async (append) => {
     const former = store.state.queries.get(queryId);
     if (former === undefined) return;
-    const command = commandOf({ kind: "rebuildView", queryId, followsCommits }, former.statement);
-    if (!(await canRebuildViews(node))) throw new Error("the upgrade of the servers is not finished");
+    const command = commandOf(change, former.statement);
     const launch = await launchOf(applyCommand(store.state.catalog, command).started!, undefined, node);
     const { owner: principal, grants } = former;
     await append({ commandId: `rebuild/${queryId}/execute`, principal, grants, ...launch, command });

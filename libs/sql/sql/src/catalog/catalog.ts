@@ -4,6 +4,7 @@
 
 import type { DataType } from "@moldau/rows";
 import { abbreviate, type Name, nearest, quoteName, SqlError } from "../syntax";
+import type { StoredSemantics } from "./semantics";
 import type { Source } from "./source";
 
 /**
@@ -17,7 +18,7 @@ export type PlanChoices =
   | { readonly version: 2 | 3 | 4; readonly placedTopics: readonly string[] };
 
 /** Everything that a query's topology depends on. Later changes of the catalog do not affect it. */
-export interface QueryDefinition {
+export interface QueryDefinition extends StoredSemantics {
   /** SOURCE maintains the store of a CREATE SOURCE TABLE, and writes no topic. */
   readonly kind: "CREATE" | "INSERT" | "SOURCE";
   readonly statement: string;
@@ -33,12 +34,6 @@ export interface QueryDefinition {
   readonly dialect?: "standard" | undefined;
   /** Absent: version 1. */
   readonly plan?: PlanChoices | undefined;
-  /** The version of a view's semantics. Absent: it has the texts and time zones of release 0.5. */
-  readonly viewVersion?: 2 | undefined;
-  /** Set for a view that release 0.5 would reject, or compute in another way. */
-  readonly hasLaterForms?: true | undefined;
-  /** Set for a view that release 0.6 would reject, or compute in another way. Any other view has the plan of that release. */
-  readonly hasExtendedForms?: true | undefined;
   /** How often CREATE OR REPLACE has changed the query's SELECT. */
   readonly revision?: number | undefined;
 }

@@ -14,7 +14,7 @@ import {
 } from "./catalog";
 import type { Source } from "./source";
 
-/** The highest version that this release applies. */
+/** The version of new commands. Each version only adds to the previous one, and a server stops at a version that it does not know. */
 export const COMMAND_VERSION = 5;
 
 export interface Drop {
@@ -58,31 +58,8 @@ export type Command = CatalogChange & {
   readonly statement: string;
 };
 
-/** A command has the lowest version that gives it its meaning, because a server stops at a version that it does not know. */
 export function commandOf(change: CatalogChange, statement: string): Command {
-  return { ...change, version: versionOf(change), statement };
-}
-
-/**
- * The first command version that supports everything that the change uses. The checks go from the newest version to the
- * oldest.
- */
-function versionOf(change: CatalogChange): Command["version"] {
-  if (change.kind === "shareViews") return 5;
-  if (change.kind === "createQuery" && (change.query.hasExtendedForms || change.query.sink.view?.isShared)) return 5;
-  if (change.kind === "rebuildView" || (change.kind === "dropSource" && change.cascade)) return 4;
-  if (change.kind === "createQuery" && isLaterView(change.query)) return 4;
-  if (change.kind === "createSource" && change.source.changeFormat) return 3;
-  // These types can be in columns, in custom types and in the formatted text of a query.
-  if (/\bTIME(?:STAMP)?\(6\)/.test(JSON.stringify(change))) return 3;
-  if (change.kind !== "createQuery") return 1;
-  const { plan, dialect, sink } = change.query;
-  return plan?.version === 4 || dialect || sink.changeFormat ? 3 : 2;
-}
-
-/** Whether the view needs version 4: it uses SQL that release 0.5 lacks, follows the commits of a capture, or replaces a view. */
-function isLaterView({ hasLaterForms, sink: { view } }: QueryDefinition): boolean {
-  return Boolean(hasLaterForms || view?.followsCommits || view?.generation);
+  return { ...change, version: COMMAND_VERSION, statement };
 }
 
 export interface Applied {

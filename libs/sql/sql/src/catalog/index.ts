@@ -4,5 +4,6 @@ export * from "./command-log";
 export * from "./define-source";
 export * from "./formats";
 export * from "./restored-queries";
+export * from "./semantics";
 export * from "./source";
 export * from "./with-clause";

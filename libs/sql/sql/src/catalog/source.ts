@@ -59,8 +59,6 @@ export interface Source {
         readonly generation?: number | undefined;
       }
     | undefined;
-  /** Release 0.5 has declared this captured table or view, or one that it reads. Queries on it have that release's texts and time zones. */
-  readonly hasFormerMeanings?: true | undefined;
   /** Whether the source is read-only, as after CREATE SOURCE. */
   readonly readOnly: boolean;
   /** The source was derived from a topic for one query, and is not in the catalog. */

@@ -101,16 +101,12 @@ function compilePlain(node: Expression, context: Context): Operand {
 
 /**
  * In PostgreSQL, AT TIME ZONE turns an instant into a local time, and a local time into an instant. The standard dialect
- * (`isStrict`) follows PostgreSQL, unless the query keeps the semantics of release 0.5 (`hasFormerMeanings`). Other queries use
- * Java's rules.
+ * (`isStrict`) follows PostgreSQL, unless the query has `hasJavaZones`. Other queries use Java's rules.
  */
 function compileAtTimeZone({ operand, zone, at }: ExpressionOf<"atTimeZone">, context: Context): Operand {
-  const { isStrict, hasFormerMeanings, warn, onLaterForm } = context.scope.environment;
-  if (isStrict && !hasFormerMeanings) {
-    // Release 0.5 would compute another result for these zones, and for a local time that occurs twice.
-    if (onLaterForm && (!isPlainZone(zone) || isLocalTime(context.compile(operand, context).type))) onLaterForm();
+  const { isStrict, hasJavaZones, warn } = context.scope.environment;
+  if (isStrict && !hasJavaZones)
     return compileScalarCall(callOf("TIMEZONE", [stringLiteral(zone), operand], at), context);
-  }
   if (isStrict && !isPlainZone(zone))
     warn?.(
       `The time zone '${abbreviate(zone)}' has Java's meaning here, which can differ from PostgreSQL's. Name a region, such as Europe/Paris.`,

@@ -28,7 +28,7 @@ import {
 } from "../syntax";
 import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { checkPadding, hasVariableScale, withVariableScale } from "../values/database-types";
-import { hasLooseEquality, isInterval, meaningOf, rejectStoredInterval, rejectUnordered } from "../values/meanings";
+import { hasLooseEquality, isInterval, rejectStoredInterval, rejectUnordered } from "../values/meanings";
 import { budgetOf } from "../values/row-budget";
 import { bindCall, type BoundCall, functionOf, invocation } from "./calls";
 import { compileNode } from "./compile-node";
@@ -173,7 +173,6 @@ export function bindAggregate(call: Call, scope: Scope): AggregateCall {
   const type = operand?.type ?? null;
   if (hasLooseEquality(type) && call.distinct && name === "COUNT")
     return bindPlainAggregate({ ...call, args: [callOf("COMPARABLE_TEXT", [first!], call.at)] }, scope);
-  if (meaningOf(type) === "citext" && name !== "COUNT") scope.environment.onLaterForm?.();
   if (/^(?:MIN|MAX)$/.test(name)) rejectUnordered(type, call.at);
   else if (/^(?:SUM|AVG|STDDEV\w*|VAR\w+)$/.test(name)) rejectStoredInterval(type, call.at);
   if (!isInterval(type) || /^(?:COUNT|MIN|MAX)$/.test(name)) return bindPlainAggregate(call, scope);

@@ -2,7 +2,7 @@
 // (see values/meanings.ts). Each expression either gets PostgreSQL's result or is rejected. The other rules of the compiler never
 // see a meaning: they receive plain operands that compare in the right way.
 import { type DatabaseMeaning, type DataType, Types, type Value, ValueError } from "@moldau/rows";
-import { useExtendedForm } from "../functions/definition";
+import { requireViewOrPull } from "../functions/definition";
 import {
   type Call,
   childrenOf,
@@ -20,7 +20,6 @@ import {
   comparableText,
   hasLooseEquality,
   isInterval,
-  MeaningError,
   meaningOf,
   parseArrayText,
   rejectStoredInterval,
@@ -80,9 +79,7 @@ export function compileWithMeanings(node: Expression, context: Context, compile:
     };
     return compile(other, { ...context, compile: compileChild });
   };
-  const result = compileSpecial(node, { context, operandOf, plain }) ?? plain(node);
-  if (isInterval(result.type)) context.scope.environment.onLaterForm?.();
-  return result;
+  return compileSpecial(node, { context, operandOf, plain }) ?? plain(node);
 }
 
 /** Compiles a node that needs a rule for meanings. Returns undefined if the plain rules apply. */
@@ -93,7 +90,7 @@ function compileSpecial(node: Expression, site: Site): Operand | undefined {
     case "interval":
       return intervalConstant(node);
     case "arithmetic":
-      return asLaterForm(compileIntervalValues(node, operandOf), site);
+      return compileIntervalValues(node, operandOf);
     case "sign":
       return isInterval(operandOf(node.operand).type)
         ? { ...asTheyAre(), type: operandOf(node.operand).type }
@@ -111,7 +108,7 @@ function compileSpecial(node: Expression, site: Site): Operand | undefined {
     }
     case "like":
       if (meaningOf(operandOf(node.operand).type) !== "citext") return undefined;
-      return asLaterForm(plain({ ...node, ignoresCase: true }), site);
+      return plain({ ...node, ignoresCase: true });
     case "case": {
       const { meaning, operands } = unified(
         [...node.branches.map(({ result }) => result), ...(node.otherwise ? [node.otherwise] : [])],
@@ -121,18 +118,12 @@ function compileSpecial(node: Expression, site: Site): Operand | undefined {
       return withOperandMeaning(plain(node, new Map([...operands, ...tests])), meaning);
     }
     case "cast":
-      return castOfStoredInterval(node, site) ?? asLaterForm(compileCast(node, site), site);
+      return castOfStoredInterval(node, site) ?? compileCast(node, site);
     case "call":
       return compileCall(node, site);
     default:
       return undefined;
   }
-}
-
-/** If there is an operand, records that release 0.5 would reject the query or compute it in another way. */
-function asLaterForm(operand: Operand | undefined, { context }: Site): Operand | undefined {
-  if (operand) context.scope.environment.onLaterForm?.();
-  return operand;
 }
 
 function withOperandMeaning(operand: Operand, meaning: DatabaseMeaning | undefined): Operand {
@@ -152,12 +143,12 @@ function canonicalLiteral({ value, at }: Expression & { value: string }, meaning
   try {
     return meaning === "uuid" ? uuidText(value) : jsonbText(checkedJson(value));
   } catch (error) {
-    throw error instanceof ValueError ? new MeaningError(meaning, `Invalid value: ${error.message}.`, at) : error;
+    throw error instanceof ValueError ? new SqlError(`Invalid value: ${error.message}.`, at) : error;
   }
 }
 
 /** Finds the common meaning of some operands, and reads the string literals among them as values of that type. */
-function unified(nodes: readonly Expression[], { context, operandOf }: Site) {
+function unified(nodes: readonly Expression[], { operandOf }: Site) {
   const meaning = commonMeaning(
     nodes.flatMap((node) => (isText(node) ? [] : (operandOf(node).type ?? []))),
     nodes[0]!.at,
@@ -168,9 +159,7 @@ function unified(nodes: readonly Expression[], { context, operandOf }: Site) {
     if (meaning === "storedInterval") rejectStoredInterval(withMeaning(Types.BIGINT, meaning), node.at);
     hasLiteral = true;
     if (meaning !== "uuid" && meaning !== "json") return intervalConstant(intervalOf(node.value, node.at));
-    const text = canonicalLiteral(node, meaning);
-    if (text !== node.value) context.scope.environment.onLaterForm?.();
-    return constant(Types.STRING, text, node.at);
+    return constant(Types.STRING, canonicalLiteral(node, meaning), node.at);
   };
   const operands = new Map(nodes.map((node) => [node, read(node)]));
   return { meaning: hasLiteral && meaning === "difference" ? ("interval" as const) : meaning, operands };
@@ -180,7 +169,6 @@ function unified(nodes: readonly Expression[], { context, operandOf }: Site) {
 function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { context }: Site): Operand {
   const isLoose = operand.type !== null && hasLooseEquality(withMeaning(operand.type, meaning));
   if (!isLoose) return operand;
-  context.scope.environment.onLaterForm?.();
   const convert = (text: string) => comparableText(text, meaning);
   return mapped(metered(operand, context), Types.STRING, convert);
 }
@@ -190,8 +178,7 @@ function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean):
   const { meaning, operands } = unified(nodes, site);
   if (isOrdered) for (const { type, at } of operands.values()) rejectUnordered(type, at);
   if (isOrdered && meaning === "json") throw unorderedJson(nodes[0]!.at);
-  // Only a pull query, which has `startMs`, accepts the extra forms of times. A stored query must also run on release 0.6,
-  // which lacks them.
+  // Only a pull query, which has `startMs`, accepts the extra forms of times, which drivers send as parameters.
   const readsTimes =
     site.context.scope.environment.startMs !== undefined &&
     [...operands.values()].some(({ type }) => type?.kind.startsWith("TIMESTAMP"));
@@ -216,7 +203,7 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   if (!definition && !second && name.text === "DATE")
     return plain({ kind: "cast", operand: first, type: { kind: "DATE", at }, at });
   if (!definition && name.text === "DATE_BIN") {
-    atCompileTime(at, () => useExtendedForm(context.scope.environment));
+    atCompileTime(at, () => requireViewOrPull(context.scope.environment));
     return compileDateBin(node, operandOf);
   }
   if (definition ? definition.readsMeanings : BUILDS_JSON.test(name.text)) return plain(node, undefined, true);
@@ -231,11 +218,11 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   const has = (meaning: DatabaseMeaning) => (arg: Expression) => meaningOf(operandOf(arg).type) === meaning;
   const needsText = `${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`;
   if ((COMPARES.test(name.text) || HAS_CITEXT_VARIANT.test(name.text)) && args.some(has("citext")))
-    throw new MeaningError("citext", needsText, at);
-  if (COMPARES.test(name.text) && args.some(has("json"))) throw new MeaningError("json", needsText, at);
+    throw new SqlError(needsText, at);
+  if (COMPARES.test(name.text) && args.some(has("json"))) throw new SqlError(needsText, at);
   if (/^(?:GREATEST|LEAST)$/.test(name.text)) for (const arg of args) rejectUnordered(operandOf(arg).type, arg.at);
   if (name.text === "TEXTCAT" && args.some(has("json")) && args.every((arg) => isText(arg) || has("json")(arg)))
-    throw new MeaningError("json", "The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
+    throw new SqlError("The operator || does not accept JSON. Use ->>, or cast the value to TEXT.", at);
   if (name.text === "TEXTREGEXEQ" && meaningOf(operandOf(first).type) === "citext")
     return plain({ ...node, name: { ...name, text: "TEXTICREGEXEQ" } });
   if (!/^(?:COALESCE|GREATEST|LEAST|NULLIF)$/.test(name.text)) return undefined;
@@ -243,7 +230,7 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   if (name.text !== "NULLIF" || args.length !== 2 || !hasLooseEquality(withMeaning(Types.STRING, meaning)))
     return withOperandMeaning(plain(node, operands), meaning);
   if (context.scope.environment.startMs === undefined && args.some((arg) => operandOf(arg).type === null))
-    throw new MeaningError(meaning!, "NULLIF cannot compare CITEXT or JSON with NULL.", at);
+    throw new SqlError("NULLIF cannot compare CITEXT or JSON with NULL. Cast the value to TEXT.", at);
   const [value, isEqual] = [
     operands.get(first)!,
     compileSpecial({ kind: "comparison", operator: "=", left: first, right: second!, at }, site)!,

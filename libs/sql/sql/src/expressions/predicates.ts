@@ -64,8 +64,6 @@ function comparable(operands: readonly Operand[], { scope }: Context): readonly 
   const areDates = operands.every(({ type, constant: known }) => type?.kind === "DATE" || typeof known === "string");
   if (!scope.environment.isStrict || !areDates || !operands.some(({ type }) => type?.kind === "DATE"))
     return unpadded(operands);
-  if (operands.some(({ constant: text }) => typeof text === "string" && text.replace(LONG_DATE, "$1") !== text))
-    scope.environment.onLaterForm?.();
   return operands.map((each) =>
     typeof each.constant === "string" ? constant(Types.STRING, each.constant.replace(LONG_DATE, "$1"), each.at) : each,
   );

@@ -78,17 +78,17 @@ it("rejects the text of a decimal whose places vary in PostgreSQL, but not in ks
   );
 });
 
-it("reads an abbreviation as a fixed offset, except in the stored queries of release 0.5", () => {
+it("reads an abbreviation as a fixed offset, unless the query has the zones of Java", () => {
   const text = "('2026-07-02 04:30'::TIMESTAMPTZ AT TIME ZONE 'EST')::DATE";
-  const former = { ...standard, environment: { ...standard.environment, hasFormerMeanings: true } };
+  const former = { ...standard, environment: { ...standard.environment, hasJavaZones: true } };
   expect([evaluate(text, standard, ROW), evaluate(text, former, ROW)]).toEqual([
     "2026-07-01: DATE",
     "2026-07-02: DATE",
   ]);
 });
 
-it("keeps the text of zoned times and arrays in the stored queries of release 0.5", () => {
-  const former = { ...standard, environment: { ...standard.environment, hasFormerMeanings: true } };
+it("keeps ksqlDB's text of zoned times and arrays only in a persistent query", () => {
+  const former = { ...standard, environment: { ...standard.environment, hasKsqlTexts: true } };
   expect(evaluate("CONCAT(t::TIMESTAMPTZ, ARRAY[1, 2]::TEXT)", former, ROW)).toBe(
     "2024-01-31 23:59:59.999137[1, 2]: STRING",
   );

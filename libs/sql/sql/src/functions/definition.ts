@@ -1,8 +1,22 @@
 // What a function consists of. A function has variants; a call binds the variant that fits its argument types.
 import { type DataType, type Value, ValueError } from "@moldau/rows";
 
+/** The ways in which a query of the standard dialect departs from PostgreSQL. `semanticsOf` finds those of a stored query. */
+export interface Semantics {
+  /** AT TIME ZONE reads the name of a zone, and a local time that occurs twice, as Java does. */
+  readonly hasJavaZones: boolean;
+  /** The text of a time with a zone has no offset, and that of an array is `[a, b]`. */
+  readonly hasKsqlTexts: boolean;
+  /** A name in GROUP BY or ORDER BY refers to a selected column only if it has the same case. */
+  readonly hasExactAliases: boolean;
+  /** Subqueries do not pass their order on, and GENERATE_SERIES returns one array instead of a set of rows. */
+  readonly ignoresOrderAndSets: boolean;
+  /** A comparison with a scalar subquery is a join. It has the results of a threshold, but other stores and a higher cost. */
+  readonly joinsScalarSubqueries: boolean;
+}
+
 /** What functions need from outside the core. */
-export interface Environment {
+export interface Environment extends Partial<Semantics> {
   /** Milliseconds since the epoch. */
   now(): number;
   /** Returns a number that is at least 0 and below 1. */
@@ -22,20 +36,8 @@ export interface Environment {
   readonly isStandard?: boolean;
   /** Set only in the standard dialect, which also has PostgreSQL's casts, order, quotients and functions. */
   readonly isStrict?: boolean;
-  /** With `isStrict`, time zones, quoted aliases and some texts are as in release 0.5, because stored rows depend on them. */
-  readonly hasFormerMeanings?: boolean;
-  /** With `hasFormerMeanings`, those texts also apply in a query that ends. */
-  readonly hasFormerTexts?: boolean;
-  /**
-   * Called while a statement is compiled, for each "later form": a construct that release 0.5 would reject or compute in another
-   * way.
-   */
-  onLaterForm?(this: void): void;
-  /**
-   * Called while a view is compiled, for each part that release 0.6 would reject or compute in another way. Without it, a view has the
-   * forms and meanings of that release.
-   */
-  readonly onExtendedForm?: (() => void) | undefined;
+  /** Whether the query is that of a view. */
+  readonly isView?: boolean;
   /** The result of NOW() in a query that ends. In other queries, it is the time at which a record is processed. */
   readonly startMs?: number;
   /** Called while a statement is compiled, possibly several times with one message. */
@@ -44,24 +46,18 @@ export interface Environment {
   readonly report?: ((message: string, details?: { kind?: "cut"; isInexact?: boolean }) => void) | undefined;
 }
 
-/** Whether subqueries pass their order on, and functions can return sets. A query that ends is not stored, so it always has these forms. */
-export function hasExtendedForms({ startMs, onExtendedForm }: Environment): boolean {
-  return startMs !== undefined || onExtendedForm !== undefined;
-}
-
-/** Declares the use of a form that release 0.6 lacks. @throws ValueError in a query whose stored form that release must be able to run */
-export function useExtendedForm(environment: Environment): void {
-  if (!hasExtendedForms(environment))
+/** Rejects a form of a function in a push query, or in a persistent query that is not a view. @throws ValueError */
+export function requireViewOrPull({ isView, startMs }: Environment): void {
+  if (!isView && startMs === undefined)
     throw new ValueError("only views and pull queries have this form of the function");
-  environment.onExtendedForm?.();
 }
 
-/** Marks a variant that release 0.6 lacks. */
-export function extendedVariant<Bound>(variant: Variant<Bound>): Variant<Bound> {
+/** Marks a variant that only views and pull queries have. */
+export function viewVariant<Bound>(variant: Variant<Bound>): Variant<Bound> {
   return {
     ...variant,
     bind(site) {
-      useExtendedForm(site.environment);
+      requireViewOrPull(site.environment);
       return variant.bind(site);
     },
   };

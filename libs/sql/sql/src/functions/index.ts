@@ -1,4 +1,4 @@
-export type { Environment, FunctionDefinition } from "./definition";
+export type { Environment, FunctionDefinition, Semantics } from "./definition";
 export { describeVariants, FunctionRegistry, type VariantDescription } from "./registry";
 export { defineFunction, type UserAggregate, type UserScalar, type UserTable } from "./define-function";
 export { timestampParser } from "@moldau/rows";

@@ -260,7 +260,7 @@ export type Statement =
   | CreateSource
   | CreateAsSelect
   | At<
-      | (Creation & NamedQuery & { kind: "createView"; hasExtendedSyntax?: true | undefined })
+      | (Creation & NamedQuery & { kind: "createView" })
       | { kind: "insertSelect"; target: Name; properties: readonly Property[]; query: Query }
       | { kind: "insertValues"; target: Name; columns: readonly Name[]; values: readonly Expression[] }
       | { kind: "alterSource"; sourceKind: SourceKind; name: Name; addColumns: readonly ColumnDefinition[] }

@@ -20,8 +20,6 @@ export interface StandardDialect {
   depth: number;
   /** The characters that comparisons of rows have added to the statement, by repeating their fields. */
   repeatedLength: number;
-  /** Set when the parser has read a form that release 0.6 rejects. */
-  hasExtendedSyntax?: true;
 }
 
 /**
@@ -194,15 +192,6 @@ export class Cursor {
 
 export function isToken({ kind, value }: Token, text: string): boolean {
   return value === text && (kind === "word" || kind === "symbol");
-}
-
-/**
- * Notes that the statement uses syntax that release 0.6 lacks, and returns the node. A view with such syntax is stored with
- * a newer command version, so that an older server stops instead of misreading it.
- */
-export function extended<T>({ standard }: Cursor, node: T): T {
-  standard!.hasExtendedSyntax = true;
-  return node;
 }
 
 function alternatives(texts: readonly string[]): string {

@@ -1,6 +1,6 @@
 // Forms of the standard dialect that the parser replaces with plain expressions: comparisons of rows, and MAKE_INTERVAL.
 import type { ComparisonOperator, Expression } from "./ast";
-import { type Cursor, extended, STATEMENT_LENGTH_MAX } from "./cursor";
+import { type Cursor, STATEMENT_LENGTH_MAX } from "./cursor";
 import { notInViews } from "./other-dialects";
 import { negatedIf, seesSubquery } from "./parse-expression-parts";
 import { intervalOf } from "./parse-interval";
@@ -61,7 +61,7 @@ export function parseEnclosed(cursor: Cursor, parse: () => Expression): Expressi
   if (symbol) {
     const right = row();
     repeat(lengthSoFar());
-    return extended(cursor, compared(left, symbol === "!=" ? "<>" : symbol, right, at));
+    return compared(left, symbol === "!=" ? "<>" : symbol, right, at);
   }
   const isNegated = cursor.acceptPhrase("NOT");
   cursor.expect("IN");
@@ -69,7 +69,7 @@ export function parseEnclosed(cursor: Cursor, parse: () => Expression): Expressi
   const rows = cursor.parenthesized(() => cursor.list(row));
   repeat(leftLength * rows.length);
   const alternatives = rows.map((right) => compared(left, "=", right, at));
-  return extended(cursor, negatedIf(isNegated, logical("OR", alternatives, at)));
+  return negatedIf(isNegated, logical("OR", alternatives, at));
 }
 
 /** Reads what follows the opening parenthesis of `MAKE_INTERVAL(days => 3)`. */
@@ -88,5 +88,5 @@ export function parseMadeInterval(cursor: Cursor, parse: () => Expression, at: S
     right,
     at,
   });
-  return extended(cursor, parts.reduce(sum));
+  return parts.reduce(sum);
 }

@@ -3,7 +3,7 @@
 // further forms.
 
 import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
-import { type Cursor, extended, isToken, NESTING_MAX, requireDistinct } from "./cursor";
+import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
 import type { Token } from "./lexer";
 import { needsDuckDb } from "./other-dialects";
 import { parseEnclosed, parseMadeInterval } from "./parse-composite";
@@ -205,7 +205,7 @@ class ExpressionParser {
       const phrase = cursor.since(first);
       const pattern = [side(), ...(cursor.accept("ESCAPE") ? [stringOf(cursor.string())] : [])];
       const test = callOf("TEXTREGEXEQ", [operand, callOf("SIMILAR_TO_ESCAPE", pattern, phrase)], phrase);
-      return extended(cursor, negatedIf(negated, test));
+      return negatedIf(negated, test);
     }
     const keyword = cursor.expectOneOf("BETWEEN", "IN", "LIKE", "ILIKE");
     switch (keyword) {

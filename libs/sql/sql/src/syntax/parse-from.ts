@@ -1,9 +1,8 @@
 // Parses FROM and its joins. `cursor.standard` is set in the standard dialect, which adds subqueries, functions, LATERAL and
-// more kinds of join. `extended` marks syntax that servers of release 0.6 cannot read. `needsDuckDb` and `notInViews` word
-// the errors for unsupported SQL.
+// more kinds of join. `needsDuckDb` and `notInViews` word the errors for unsupported SQL.
 
 import type { FunctionTable, Name, TableExpression } from "./ast";
-import { type Cursor, extended, isToken } from "./cursor";
+import { type Cursor, isToken } from "./cursor";
 import type { Token } from "./lexer";
 import { needsDuckDb, notInViews } from "./other-dialects";
 import { parseExpressionAt } from "./parse-expression";
@@ -64,7 +63,7 @@ function parseJoined(cursor: Cursor): TableExpression {
     const condition = kind === "CROSS" || isNatural ? {} : parseJoinCondition(cursor);
     left = { kind: kind ?? "INNER", left, right, ...condition, at: cursor.since(first) };
     if (isNatural && kind === "CROSS") throw new SqlError("A CROSS JOIN cannot be NATURAL.", left.at);
-    if (isNatural) left = extended(cursor, { ...left, isNatural });
+    if (isNatural) left = { ...left, isNatural };
   }
   throw cursor.error(`A view can read at most ${VIEW_RELATIONS_MAX} tables. Split it into several views.`);
 }
@@ -85,8 +84,8 @@ function parseJoinCondition(cursor: Cursor) {
 function parseRelation(cursor: Cursor): TableExpression {
   const { standard } = cursor;
   const at = cursor.spanOf(cursor.token);
-  const isLateral = standard && cursor.acceptPhrase("LATERAL") ? extended(cursor, true as const) : undefined;
-  if (standard && seesFunction(cursor)) return extended(cursor, parseFunctionTable(cursor));
+  const isLateral = standard && cursor.acceptPhrase("LATERAL") ? true : undefined;
+  if (standard && seesFunction(cursor)) return parseFunctionTable(cursor);
   if (isLateral && !(cursor.sees("(") && enclosesQuery(cursor))) cursor.fail("a subquery or a function");
   if (!standard || !cursor.sees("(")) return parseTableName(cursor);
   if (!enclosesQuery(cursor)) return cursor.nested(() => cursor.parenthesized(() => parseJoined(cursor)));

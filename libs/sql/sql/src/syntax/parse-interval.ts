@@ -1,6 +1,6 @@
 // Intervals as PostgreSQL writes them: `INTERVAL '1 day 2 hours'`, `INTERVAL '1' DAY` and `'1 day'::INTERVAL`.
 import type { ExpressionOf } from "./ast";
-import { type Cursor, extended } from "./cursor";
+import type { Cursor } from "./cursor";
 import { UNIT_MS } from "./parse-literal";
 import { abbreviate, type Span, SqlError } from "./sql-error";
 
@@ -46,7 +46,7 @@ export function acceptInterval(cursor: Cursor): ExpressionOf<"interval"> | undef
 /** The interval of a literal in the cursor's dialect. @throws SqlError */
 export function writtenInterval(cursor: Cursor, text: string, at: Span): ExpressionOf<"interval"> {
   if (!cursor.standard || lengthOf(text)) return intervalOf(text, at);
-  return extended(cursor, standardIntervalOf(text, at));
+  return standardIntervalOf(text, at);
 }
 
 /** Stored views convert text to intervals, so what this function accepts must not change. @throws SqlError */

@@ -132,7 +132,6 @@ function view(cursor: Cursor, orReplace: boolean): Body {
     ifNotExists,
     properties,
     query: parseStandardQueryAt(cursor),
-    hasExtendedSyntax: cursor.standard!.hasExtendedSyntax,
   };
 }
 

@@ -1,6 +1,6 @@
 // The windows of both dialects: ksqlDB's windows of time, and the standard dialect's windows of rows after OVER.
 import type { Duration, ExpressionOf, Frame, Window, Within } from "./ast";
-import { type Cursor, extended } from "./cursor";
+import type { Cursor } from "./cursor";
 import { notInViews } from "./other-dialects";
 import { acceptInterval, standardIntervalOf } from "./parse-interval";
 import { parseDuration } from "./parse-literal";
@@ -56,7 +56,7 @@ export function acceptFrame(cursor: Cursor): Frame | undefined {
   const kinds = new Set<"time" | "number">();
   const length = (): number => {
     if (unit !== "RANGE") return cursor.integer();
-    const interval = extended(cursor, acceptInterval(cursor) ?? acceptBareInterval(cursor));
+    const interval = acceptInterval(cursor) ?? acceptBareInterval(cursor);
     kinds.add(interval ? "time" : "number");
     if (interval && (interval.months !== 0 || interval.ms < 0))
       throw new SqlError("The distance of a frame cannot be negative, or have months. Use days.", interval.at);

@@ -8,10 +8,7 @@ import { type Expression, type Query, standardForm } from "../syntax";
  */
 export function pullContext<Context extends QueryContext>(context: Context, sources: readonly Source[] = []): Context {
   const { environment } = context;
-  const dialect = sources.some(({ view, changeFormat }) => view ?? changeFormat) && {
-    isStrict: true,
-    hasFormerTexts: sources.some(({ hasFormerMeanings }) => hasFormerMeanings),
-  };
+  const dialect = sources.some(({ view, changeFormat }) => view ?? changeFormat) && { isStrict: true };
   return { ...context, environment: { ...environment, ...dialect, isStandard: true, startMs: environment.now() } };
 }
 

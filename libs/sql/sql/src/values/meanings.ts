@@ -5,17 +5,6 @@ import { type Span, SqlError } from "../syntax";
 import { checkedJson, jsonbText } from "./json-text";
 import { simpleLowerCase } from "./letter-case";
 
-/** An error that only the meaning of a type causes. Release 0.5 ignored meanings, so it may have accepted the same statement. */
-export class MeaningError extends SqlError {
-  constructor(
-    readonly meaning: DatabaseMeaning,
-    reason: string,
-    at: Span,
-  ) {
-    super(reason, at);
-  }
-}
-
 export function meaningOf(type: DataType | null): DatabaseMeaning | undefined {
   return type !== null && "meaning" in type ? type.meaning : undefined;
 }
@@ -36,35 +25,17 @@ export const LOST_MONTHS =
 /** Rejects an operation whose result would differ from PostgreSQL's for an interval with months. @throws SqlError */
 export function rejectStoredInterval(type: DataType | null, at: Span): void {
   if (meaningOf(type) !== "storedInterval") return;
-  throw new MeaningError("storedInterval", LOST_MONTHS, at);
+  throw new SqlError(LOST_MONTHS, at);
 }
 
 /** Rejects a type without an order, for an operation that needs one. @throws SqlError */
 export function rejectUnordered(type: DataType | null, at: Span): void {
   if (meaningOf(type) !== "unordered") return;
-  throw new MeaningError(
-    "unordered",
-    "An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.",
-    at,
-  );
+  throw new SqlError("An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.", at);
 }
 
-export function unorderedJson(at: Span): MeaningError {
-  return new MeaningError("json", "JSON has no order here. Use ->> and CAST.", at);
-}
-
-/** Removes these meanings, also from the types within a container. */
-export function withoutMeanings(type: DataType, meanings: readonly DatabaseMeaning[]): DataType {
-  switch (type.kind) {
-    case "ARRAY":
-      return { ...type, element: withoutMeanings(type.element, meanings) };
-    case "MAP":
-      return { ...type, value: withoutMeanings(type.value, meanings) };
-    case "STRUCT":
-      return { ...type, fields: type.fields.map((each) => ({ ...each, type: withoutMeanings(each.type, meanings) })) };
-    default:
-      return meanings.some((meaning) => meaning === meaningOf(type)) ? withMeaning(type, undefined) : type;
-  }
+export function unorderedJson(at: Span): SqlError {
+  return new SqlError("JSON has no order here. Use ->> and CAST.", at);
 }
 
 /** Whether equal values can have different texts. */

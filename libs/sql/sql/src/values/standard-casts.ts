@@ -1,6 +1,4 @@
-// The casts of the standard dialect, where PostgreSQL differs from Java. Release 0.5 printed arrays in ksqlDB's format, and
-// timestamps without the `+00` of their zone. Views that it created keep those texts, because their stored rows contain
-// them.
+// The casts of the standard dialect, where PostgreSQL differs from Java.
 
 import {
   type DataType,
@@ -15,6 +13,7 @@ import {
   ValueError,
   withMicros,
 } from "@moldau/rows";
+import type { Environment } from "../functions/definition";
 import { isZonedTime } from "./common-type";
 import { isContainer, type List } from "./compare";
 import { type Converter, converterOf, parseBoolean, roundToEven } from "./convert";
@@ -26,21 +25,10 @@ const DOUBLE_DIGITS = 15;
 /** FLT_DIG. */
 const REAL_DIGITS = 6;
 
-/** The parts of a query's environment that decide whether a CAST behaves as it did in release 0.5. */
-interface Meanings {
-  /** Whether the query has the semantics of release 0.5. */
-  readonly hasFormerMeanings?: boolean | undefined;
-  /** Whether the user has requested the text formats of release 0.5. */
-  readonly hasFormerTexts?: boolean | undefined;
-  /** The start of a query that ends. It is undefined for a persistent query. */
-  readonly startMs?: number | undefined;
-  /** Called when the query uses a conversion that release 0.5 cannot run. */
-  readonly onLaterForm?: (() => void) | undefined;
-}
+type Meanings = Pick<Environment, "hasKsqlTexts" | "startMs">;
 
-/** A persistent query of release 0.5 keeps its text formats, because stored rows contain them. Other queries use them only on request. */
-const keepsFormerText = ({ hasFormerMeanings, hasFormerTexts, startMs }: Meanings) =>
-  hasFormerMeanings && (hasFormerTexts || startMs === undefined);
+/** A query that ends stores no texts, so it has those of PostgreSQL wherever they exist. */
+const keepsKsqlText = ({ hasKsqlTexts, startMs }: Meanings) => hasKsqlTexts && startMs === undefined;
 
 /** Undefined if there is no such CAST. @throws ValueError if its result would differ from PostgreSQL's */
 export function standardConverterOf(from: DataType, to: DataType, meanings: Meanings = {}): Converter | undefined {
@@ -65,27 +53,25 @@ function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: 
     const [print, pad] = [standardConverterOf(from, Types.STRING, meanings), converterOf(Types.STRING, to)!];
     return print && ((value: Value) => pad(print(value)));
   }
-  if (from.kind === "ARRAY" && !keepsFormerText(meanings)) return arrayConversion(from.element, meanings);
+  if (from.kind === "ARRAY" && !keepsKsqlText(meanings)) return arrayConversion(from.element, meanings);
   if (isReal(from)) return (value: number) => floatText(shortestFloat(value), REAL_DIGITS);
   if (from.kind === "DOUBLE") return (value: number) => floatText(value, DOUBLE_DIGITS);
   const time = withMicros(from);
   if (!hasMicros(time)) return undefined;
   const microsOf = converterOf(from, time)!;
-  const zone = isZonedTime(from) && time.kind === "TIMESTAMP(6)" && !keepsFormerText(meanings) ? "+00" : "";
-  if (zone) meanings.onLaterForm?.();
+  const zone = isZonedTime(from) && time.kind === "TIMESTAMP(6)" && !keepsKsqlText(meanings) ? "+00" : "";
   return (value: Value) =>
     formatMicroTime(time, microsOf(value) as number)
       .replace("T", " ")
       .replace(/\.?0{1,6}$/, "") + zone;
 }
 
-/** Converts an array to PostgreSQL's text. For other element types than it supports, a query of release 0.5 gets undefined, and so ksqlDB's text. */
+/** Converts an array to PostgreSQL's text. For other element types than it supports, a query with `hasKsqlTexts` gets undefined, and so ksqlDB's text. */
 function arrayConversion(element: DataType, meanings: Meanings): ((values: List) => string) | undefined {
   const isPlain = !isContainer(element) && !(element.kind === "BIGINT" && element.meaning);
   const print = isPlain && standardConverterOf(element.kind === "STRING" ? Types.STRING : element, Types.STRING);
-  if (!print && meanings.hasFormerMeanings) return undefined;
+  if (!print && meanings.hasKsqlTexts) return undefined;
   if (!print) throw new ValueError("such an array has no text here; convert its elements to text first");
-  meanings.onLaterForm?.();
   const textOf = (value: Value) => {
     if (typeof value === "boolean") return value ? "t" : "f";
     return print(value) as string;

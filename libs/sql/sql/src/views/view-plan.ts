@@ -1,8 +1,5 @@
-// Plans CREATE VIEW: a query in standard SQL whose result is kept up to date by applying the changes of its sources. The
-// plan also records which releases can run the view, because that decides the version of its command, and an older server
-// stops at a version that it does not know. "Later" forms need a release after 0.5, and "extended" forms one after 0.6.
+// Plans CREATE VIEW: a query in standard SQL whose result is kept up to date by applying the changes of its sources.
 
-import { assert } from "@moldau/base";
 import { containsType, Types } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";
 import { claimColumnName, type Column, type Source } from "../catalog";
@@ -10,7 +7,6 @@ import type { PlanContext } from "../planner/context";
 import type { QueryTopology } from "../planner/persistent-plan";
 import { parseExpression, quoteName, SqlError, type StatementOf } from "../syntax";
 import { asKeyType } from "../values/time-text";
-import { hasFormerSteps, hasFormerSyntax } from "./former-forms";
 import { ViewSteps } from "./logged/changes";
 import { changesOf } from "./logged/changes-of";
 import { writeResult } from "./logged/result";
@@ -24,12 +20,8 @@ import { pruned } from "./logical/prune";
 export interface ViewPlan {
   /** The columns, in the order of SELECT. If they have no key, a hidden one follows. */
   readonly columns: readonly Column[];
-  /** Whether release 0.5 would reject the query, or compute it in another way. This includes the steps only after `into`. */
-  hasLaterForms(): boolean;
-  /** Whether release 0.6 would reject the query, or compute it in another way. */
-  readonly hasExtendedForms: boolean;
-  /** Whether it has steps that release 0.6 lacks, and that only make it cheaper. */
-  readonly hasExtendedSteps: boolean;
+  /** Whether the result depends on the order of a subquery, or on a function that returns a set. */
+  readonly usesOrderOrSets: boolean;
   /** What a `ViewGraph` runs. Its columns are those of the sink, unless the last one of the sink is generated. */
   readonly root: NodeOf<"project">;
   readonly context: PlanContext;
@@ -39,22 +31,13 @@ export interface ViewPlan {
   into(sink: Source): QueryTopology;
 }
 
-/** `context` has the standard dialect. Without `isExtended`, the query has the forms and meanings of release 0.6. @throws SqlError */
+/** `context` has the standard dialect. @throws SqlError */
 export function planView(
-  { name, columns: names, query, hasExtendedSyntax }: StatementOf<"createView">,
+  { name, columns: names, query }: StatementOf<"createView">,
   sources: readonly Source[],
   given: PlanContext,
-  { isExtended = false } = {},
 ): ViewPlan {
-  let isLater = !hasFormerSyntax(query, given.functions);
-  let hasExtendedForms = hasExtendedSyntax === true;
-  assert(isExtended || !hasExtendedForms, "a view with extended syntax is planned as such");
-  const environment = {
-    ...given.environment,
-    onLaterForm: () => void (isLater = true),
-    onExtendedForm: isExtended ? () => void (hasExtendedForms = true) : undefined,
-  };
-  const context = { ...given, environment };
+  const context = { ...given, environment: { ...given.environment, isView: true } };
   const twice = sources.find(({ topic }, index) => sources.findIndex((each) => each.topic === topic) < index);
   if (twice)
     throw new SqlError(
@@ -115,9 +98,7 @@ export function planView(
           each.source.name === name &&
           each.columns.some(({ reference }) => reference.name === column),
       ),
-    hasExtendedForms: hasExtendedForms || usesInheritedOrder(from),
-    hasExtendedSteps: nodesOf(from).some((each) => each.kind === "join" && each.threshold !== undefined),
-    hasLaterForms: () => isLater || !hasFormerSteps(from, binder.columns.typeOf),
+    usesOrderOrSets: usesInheritedOrder(from) || nodesOf(from).some(({ kind }) => kind === "expand"),
     into(sink) {
       const steps = new ViewSteps(context, sink);
       const materialization = writeResult(steps, changesOf(steps, root, sources[0]!), outputs, sink);

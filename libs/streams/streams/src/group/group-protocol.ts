@@ -18,7 +18,7 @@ export interface Assignment extends MemberTasks {
   /** The tasks that are moving between members. */
   readonly inTransit: readonly TaskKey[];
   /** The transactional ids of all members. */
-  readonly members?: readonly string[];
+  readonly members: readonly string[];
   /** The members that serve queries. */
   readonly hosts: readonly { readonly endpoint: string; readonly active: TaskKey[]; readonly standby: TaskKey[] }[];
 }

@@ -16,13 +16,13 @@ const hasState = ({ plan }: HostedTopology): boolean => plan.subtopologies.some(
 
 /** With at-least-once, keeps the results of a task's earlier owner from overwriting those of this instance. */
 export class ResultFence {
-  private members: readonly string[] | undefined;
+  private members: readonly string[] = [];
   private fenced: Promise<void> | undefined;
 
   constructor(private readonly services: FenceServices) {}
 
-  /** `members` are the transactional ids of all members, or undefined if the leader's release does not report them. */
-  onAssigned(members: readonly string[] | undefined): void {
+  /** `members` are the transactional ids of all members. */
+  onAssigned(members: readonly string[]): void {
     this.members = members;
     this.fenced = undefined;
   }
@@ -42,11 +42,9 @@ export class ResultFence {
   private async fence(): Promise<void> {
     const { admin, groupId, output, signal } = this.services;
     await output.makeFenceable();
-    const { members } = this;
-    if (members === undefined) return;
     const partitions = await this.resultPartitions();
     if (partitions.length === 0) return;
-    await fenceResultsOfDeparted(admin, { groupId, members: () => this.members ?? members }, partitions, signal);
+    await fenceResultsOfDeparted(admin, { groupId, members: () => this.members }, partitions, signal);
   }
 
   private async resultPartitions(): Promise<TopicPartitionName[]> {

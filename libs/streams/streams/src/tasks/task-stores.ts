@@ -144,7 +144,7 @@ export class TaskStores {
   }
 
   /**
-   * Returns when the store last had all records, or 0 if that is unknown. Release 0.3 did not save that time. In that case, a
+   * Returns when the store last had all records, or 0 if that is unknown. A state directory of release 0.3 lacks that time. There, a
    * recent timestamp at or before the store's offset shows that all later records are recent too.
    */
   private async currentAtMs(changelog: Changelog): Promise<number> {

@@ -30,7 +30,7 @@ export function withForeignKey(headers: readonly Header[], foreignKey: Uint8Arra
   return [...headers, { name: FOREIGN_KEY_HEADER, value: foreignKey }];
 }
 
-/** Returns undefined for a response that Java or an earlier release has written. */
+/** Returns undefined for a response without the header, which Java writes, and which a topic can still hold from an earlier release. */
 export function foreignKeyIn(headers: readonly Header[]): Uint8Array | null | undefined {
   return headers.findLast(({ name }) => name === FOREIGN_KEY_HEADER)?.value;
 }

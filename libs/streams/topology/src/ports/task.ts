@@ -78,15 +78,6 @@ export interface WriterProgress {
   readonly activity: "active" | "holding" | "idle";
 }
 
-/** `WriterProgress` as a host reports it. A host that cannot tell a writer's backlog from its activity sets only `idle`. */
-export interface WriterReport extends Partial<WriterProgress> {
-  readonly writer: number;
-  readonly fromOffset: number;
-  readonly timeMs: number;
-  /** Set if it is idle. It then delays no record before these offsets of the reader's inputs, and no watermark up to this time. */
-  readonly idle?: { readonly offsets: ReadonlyMap<string, number>; readonly timeMs: number } | undefined;
-}
-
 /** The inputs of a task at one moment, by topic: the end of the partition, and the highest watermark among its writers. */
 export type InputCut = ReadonlyMap<string, { readonly offset: number; readonly timeMs: number }>;
 
@@ -135,12 +126,9 @@ export interface TaskOptions {
   readonly lookUpEnds?: ((onEnds: (ends: ReadonlyMap<string, number>) => void) => void) | undefined;
   /**
    * Whether each step follows a watermark, instead of the highest timestamp that it has seen as in Java. The tables before a window, or
-   * before the table of a stream's join, then forward every update instead of caching it. Default: true with `writers` or
-   * `forwardsEagerly`.
+   * before the table of a stream's join, then forward every update instead of caching it. Default: true with `writers`.
    */
   readonly usesWatermarks?: boolean | undefined;
-  /** The name of `usesWatermarks` in release 0.4. */
-  readonly forwardsEagerly?: boolean | undefined;
   /**
    * Keeps three faults of Java: `suppress` retracts values that it never forwarded, a cache does not retract an expired window, and a
    * session grows after its final result, which is not retracted.
@@ -195,7 +183,7 @@ export interface Task {
   /** The inputs for which a record waits. `writer` is the id of an upstream task, or undefined for records that cannot be read yet. */
   readonly awaited: readonly { readonly topic: string; readonly writer: number | undefined }[];
   /** Reports the progress of the tasks that write an ordered topic. */
-  reportWriters(topic: string, writers: readonly WriterReport[], reading?: number): void;
+  reportWriters(topic: string, writers: readonly WriterProgress[], reading?: number): void;
   reportIdle?(topic: string, idle: IdleInput): void;
   /**
    * Confirms that the host knew all upstream tasks when the inputs had these ends, so the records before them may be processed.

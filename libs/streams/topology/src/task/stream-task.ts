@@ -19,7 +19,6 @@ import type {
   TaskOptions,
   TaskPosition,
   WriterProgress,
-  WriterReport,
 } from "../ports";
 import type { OpenStore, StoreDefinition } from "../stores/definition";
 import { InputWatermarks } from "../time/input-watermarks";
@@ -64,11 +63,6 @@ function needsLanes({ writers, committed = [] }: TaskOptions): boolean {
   );
 }
 
-function progressOf({ idle, ...report }: WriterReport): WriterProgress {
-  const cut = idle && new Map([...idle.offsets].map(([topic, offset]) => [topic, { offset, timeMs: idle.timeMs }]));
-  return { passed: cut, emptied: cut, activity: idle ? "idle" : "active", ...report };
-}
-
 export class StreamTask implements Task {
   private readonly scope: TaskScope;
   private readonly lanes: readonly Inputs[];
@@ -94,8 +88,7 @@ export class StreamTask implements Task {
   ) {
     const layout = needsLanes(options) ? template.lanes : lanesOf(template.nodes);
     const needsTime = template.isTimed || Boolean(options.writers?.size) || options.outputWriters !== undefined;
-    const wantsWatermarks =
-      options.usesWatermarks ?? (options.forwardsEagerly === true || Boolean(options.writers?.size));
+    const wantsWatermarks = options.usesWatermarks ?? Boolean(options.writers?.size);
     const usesWatermarks = (wantsWatermarks && needsTime) || layout.feeds.length > 1;
     const scope = new TaskScope(template.application, template.id, partition, host, options, usesWatermarks);
     for (const { metadata } of options.committed ?? []) {
@@ -135,8 +128,7 @@ export class StreamTask implements Task {
     this.flushes = template.stores.map((store, index) =>
       this.steps.within(users.get(store)![0]!, () => this.stores[index]!.flushCache()),
     );
-    if (options.usesWatermarks ?? options.forwardsEagerly)
-      for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
+    if (options.usesWatermarks) for (const store of template.eagerStores) scope.store(store).forwardAtOnce?.();
   }
 
   get counters(): TaskCounters {
@@ -169,8 +161,8 @@ export class StreamTask implements Task {
     });
   }
 
-  reportWriters(topic: string, writers: readonly WriterReport[], reading = 0): void {
-    this.input(topic, reading).report(writers.map(progressOf));
+  reportWriters(topic: string, writers: readonly WriterProgress[], reading = 0): void {
+    this.input(topic, reading).report(writers);
   }
 
   reportIdle(topic: string, { offset, timeMs }: IdleInput): void {

@@ -187,26 +187,6 @@ describe("a task after a repartition", () => {
     expect(report("idle", [-1, -1])).toEqual({ counts: 50 });
   });
 
-  it("follows the options and reports of a host that was written for release 0.4", () => {
-    const reader = new Reader(2);
-    const options = { confirmsInputs: true, usesWatermarks: undefined, forwardsEagerly: true };
-    reader.start([{ topic: TOPIC, offset: 0, metadata: "" }], options);
-    reader.write(0, 10);
-    const report = (idle?: { offsets: Map<string, number>; timeMs: number }) => {
-      reader.task.reportWriters(TOPIC, [
-        { writer: 0, fromOffset: 1, timeMs: 50, idle: undefined },
-        { writer: 1, fromOffset: 1, timeMs: -1, idle },
-      ]);
-      reader.task.confirm(() => 1);
-      return reader.run();
-    };
-    reader.run();
-    expect(report()).toEqual([]);
-    expect(report({ offsets: new Map([[TOPIC, 1]]), timeMs: 50 })).toEqual([10]);
-    reader.task.flush(0);
-    expect(reader.task.watermarks).toEqual({ counts: 50 });
-  });
-
   it("releases the final results of its reader, according to the plan", () => {
     const builder = new StreamsBuilder();
     builder

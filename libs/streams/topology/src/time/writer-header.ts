@@ -4,8 +4,7 @@
 //   in an output topic       also the number of tasks of the writer's subtopology (int8), and a hash of that subtopology (int16)
 //
 // The code is 1 if the timestamp comes from a wrong clock. Otherwise it says how far the watermark is behind the timestamp at most, on a
-// logarithmic scale. That lets time advance within a backlog; the exact value follows with the writer's commit. Release 0.4 reads all
-// codes but 1 as 0.
+// logarithmic scale. That lets time advance within a backlog; the exact value follows with the writer's commit.
 //
 // The id of a writer is its partition. In an output topic, which several topologies may write, it also contains the hash.
 import { partitionOfKey } from "@moldau/base";
@@ -87,7 +86,7 @@ function shortName(applicationId: string, topic: string): string {
   return topic.startsWith(`${applicationId}-`) ? topic.slice(applicationId.length + 1) : `/${topic}`;
 }
 
-/** The mark under which a task commits its watermark for a topic. Release 0.4 commits its highest timestamp there. */
+/** The mark under which a task commits its watermark for a topic. */
 export function watermarkMark(applicationId: string, topic: string): string {
   return `moldau.sent ${shortName(applicationId, topic)}`;
 }

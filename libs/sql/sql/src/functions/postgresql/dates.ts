@@ -21,12 +21,12 @@ import { converterOf } from "../../values/convert";
 import {
   bound,
   type CallSite,
-  extendedVariant,
   type Implementation,
   rememberLast,
   scalarsOf,
   type Variant,
   type VariantsByName,
+  viewVariant,
 } from "../definition";
 import { instantOf, standardZoneOf } from "../standard/zones";
 
@@ -168,7 +168,7 @@ export const standardDates: VariantsByName = {
       ...variant,
       resultType: ([, time]) => withZoneOf(time, Types.TIMESTAMP),
     })),
-    extendedVariant(truncationInZone),
+    viewVariant(truncationInZone),
   ],
   EXTRACT: TIME_TYPES.map((type) => exactPart(type, exactPartType)),
   DATE_PART: TIME_TYPES.map((type) => exactPart(type, () => Types.DOUBLE)),

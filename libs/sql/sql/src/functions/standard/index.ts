@@ -4,7 +4,7 @@ import { type List, valuesEqual } from "../../values/compare";
 import { joinBounded } from "../../values/limits";
 import { parseArrayText } from "../../values/meanings";
 import { standardConverterOf } from "../../values/standard-casts";
-import { bound, extendedVariant, nullable, strict, type VariantsByName } from "../definition";
+import { bound, nullable, strict, type VariantsByName, viewVariant } from "../definition";
 import { regexpTest } from "../scalar/regexp";
 import { arrayOperators } from "./arrays";
 import { jsonFunctions } from "./json";
@@ -60,10 +60,10 @@ const FUNCTIONS: VariantsByName = {
 };
 
 /** They follow the other variants of their names, which therefore win a tie. */
-const EXTENDED: VariantsByName = { ...arrayOperators, ...jsonBuilders, ...textPatternFunctions, TO_CHAR: numberToChar };
+const OF_VIEWS: VariantsByName = { ...arrayOperators, ...jsonBuilders, ...textPatternFunctions, TO_CHAR: numberToChar };
 
 export function standardFunction(name: string): VariantsByName[string] | undefined {
   const variantsIn = (table: VariantsByName) => (Object.hasOwn(table, name) ? table[name]! : []);
-  const variants = [...variantsIn(FUNCTIONS), ...variantsIn(EXTENDED).map(extendedVariant)];
+  const variants = [...variantsIn(FUNCTIONS), ...variantsIn(OF_VIEWS).map(viewVariant)];
   return variants.length > 0 ? variants : undefined;
 }

@@ -2,7 +2,14 @@
 import { DAY_MS, daysOf, excerpt, type Int64, joinMicros, splitMicros, Types, ValueError } from "@moldau/rows";
 import { checkedTime, dateOf, modulo } from "../../values/calendar";
 import { converterOf } from "../../values/convert";
-import { bound, type Implementation, strict, useExtendedForm, type Variant, type VariantsByName } from "../definition";
+import {
+  bound,
+  type Implementation,
+  requireViewOrPull,
+  strict,
+  type Variant,
+  type VariantsByName,
+} from "../definition";
 import { partOf } from "../postgresql/dates";
 
 const MONTHS = "January February March April May June July August September October November December".split(" ");
@@ -131,8 +138,7 @@ function parsing(returns: string, fromMs: (ms: number, micros: number | undefine
     const parts = partsOf((constants[1] as string | null) ?? "");
     const names = namesIn(parts);
     const fractions = names.filter(isFraction);
-    // A stored query that the previous release must be able to run cannot have fractions of a second.
-    if (fractions.length > 0) useExtendedForm(environment);
+    if (fractions.length > 0) requireViewOrPull(environment);
     if (!names.includes("YYYY") || new Set(names).size < names.length || names.some((name) => !PARSED.includes(name)))
       throw new ValueError(`the pattern must have YYYY, and can have ${PARSED.slice(1).join(", ")}`);
     const sources = parts.map((part, index) => {

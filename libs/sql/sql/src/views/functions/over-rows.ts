@@ -3,7 +3,6 @@ import { type DataType, type Int64, int64, type Row, Types, type Value } from "@
 import { compileAggregate } from "../../expressions";
 import { atCompileTime } from "../../expressions/operand";
 import type { FunctionRegistry } from "../../functions";
-import { useExtendedForm } from "../../functions/definition";
 import { JSON_TYPE } from "../../functions/standard/json-builders";
 import type { Compiler } from "../../planner/layout";
 import { type Call, type Expression, SqlError } from "../../syntax";
@@ -139,7 +138,6 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
   const define = (isWithinGroup ? WITHIN_GROUP : OF_ARGUMENTS)[name.text]!;
   const fractions = constants.length === 1 && Array.isArray(constants[0]) ? (constants[0] as Value[]) : undefined;
   const collector = atCompileTime(at, () => {
-    if (fractions || name.text.startsWith("JSON")) useExtendedForm(compiler.context.environment);
     if (!isValid) return undefined;
     return fractions ? overFractions(define, types, fractions) : define(types, constants);
   });

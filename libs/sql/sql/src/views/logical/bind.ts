@@ -1,7 +1,7 @@
 // Turns a query of the standard dialect into its logical plan, with all names resolved and all types checked. This file
 // handles WITH, set operations and FROM. A `scope` lists the columns that names can refer to. A `Product` is a set of
-// inner-joined tables with their conditions, whose join order is chosen later. `onLaterForm` notes a construct that servers
-// of release 0.5 cannot run. `environment.startMs` is set only for a query that runs once, and not for a stored view.
+// inner-joined tables with their conditions, whose join order is chosen later. `environment.startMs` is set only for a query
+// that runs once, and not for a stored view.
 
 import { columnsIn, idOf } from "../../analysis/inputs";
 import { isSystemColumn, rowFieldsOf, type Source } from "../../catalog";
@@ -53,9 +53,6 @@ interface Lateral {
 }
 
 const independent = (product: Product): Lateral => ({ product, attach: ({ left }) => productOf([left, product]) });
-
-/** Release 0.5 rejects a view with more tables and subqueries than this. */
-const FORMER_RELATIONS_MAX = 64;
 
 /** The names of the outer query stay visible, but using one is an error. */
 const outOfReach = (outer: Outer | undefined): Outer | undefined => outer && { ...outer, isOutOfReach: true };
@@ -134,7 +131,6 @@ export class Binder {
 
   private countRelation({ at }: Pick<Name, "at">): void {
     this.relationCount++;
-    if (this.relationCount > FORMER_RELATIONS_MAX) this.columns.context.environment.onLaterForm?.();
     if (this.relationCount <= VIEW_RELATIONS_MAX) return;
     throw new SqlError(
       `A view can read at most ${VIEW_RELATIONS_MAX} tables and subqueries. Split it into several views.`,
@@ -160,7 +156,6 @@ export class Binder {
     const index = common.findLastIndex((each) => [name.text, name.text.toUpperCase()].includes(each.name.text));
     const named = common[index];
     const source = withName(name.text, this.sources, (each) => each.name)[0]!;
-    if ((named?.name.text ?? source.name) !== name.text) this.columns.context.environment.onLaterForm?.();
     if (named) return this.subquery({ ...named, name: alias }, { common: common.slice(0, index), outer: named.outer });
     if (source.kind === "TABLE" && source.window)
       throw notInViews("a windowed table, whose rows expire", name.at, "Read the stream that it aggregates.");

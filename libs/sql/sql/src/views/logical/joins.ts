@@ -143,7 +143,6 @@ function isCheap({ left, right, equalities }: NodeOf<"join">): boolean {
 
 function withWarning(join: NodeOf<"join">, { context: { environment } }: Columns): NodeOf<"join"> {
   if (isCheap(join)) return join;
-  environment.onLaterForm?.();
   if (environment.startMs === undefined)
     environment.warn?.(
       "A join has no equality between its sides, so one task compares each changed row with all rows of the other side. Keep both sides small.",

@@ -41,12 +41,6 @@ export function matchOf({ source, name, at }: ColumnReference, scope: readonly N
   return match;
 }
 
-/** Whether release 0.5, which does not try lower case, also resolves this name. If not, its servers cannot run the view. */
-export function hasFormerSpelling({ source, name }: ColumnReference, match: Named): boolean {
-  const isFormer = (written: string, found: string | undefined) => found === written || found === written.toUpperCase();
-  return isFormer(name, match.name) && (source === undefined || isFormer(source, match.relation));
-}
-
 export function defaultNameOf(expression: Expression, index: number): string {
   if (expression.kind === "cast") return defaultNameOf(expression.operand, index);
   if (expression.kind === "column") return expression.name;

@@ -14,7 +14,7 @@ import {
 import { isNull } from "./build";
 import { clockOf, type Derived, type Lift, withoutClock } from "./clock";
 import type { Columns } from "./columns";
-import { hasFormerSpelling, matchOf, type Named, ofRelation } from "./names";
+import { matchOf, type Named, ofRelation } from "./names";
 import { nodesOf, outputOf, type ViewColumn, type ViewNode } from "./nodes";
 
 /** The query around a subquery. */
@@ -145,9 +145,7 @@ export class Resolver {
 
   private find(reference: ColumnReference, scope: readonly Named[]): ViewColumn | undefined {
     const { outer } = this;
-    const match = matchOf(reference, scope);
-    if (match && !hasFormerSpelling(reference, match)) this.columns.context.environment.onLaterForm?.();
-    const own = match?.column;
+    const own = matchOf(reference, scope)?.column;
     if (own || !outer) return own;
     // A table of this query hides an outer table with the same name, even if it lacks the column.
     if (reference.source !== undefined && ofRelation(reference.source, scope).length > 0) return undefined;

@@ -7,7 +7,6 @@ import { Types } from "@moldau/rows";
 import { callsIn } from "../../analysis/analyze";
 import { idOf } from "../../analysis/inputs";
 import { unknownName } from "../../catalog";
-import { hasExtendedForms } from "../../functions/definition";
 import {
   type Call,
   callOf,
@@ -165,9 +164,9 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const { scope } = product;
   const where = [...product.conditions, ...conditionsOf(select.where, scope, resolver, columns)];
   const written = clausesOf(select, scope, context);
-  const { items, orderBy, distinctOn, groupBy, having } = hasExtendedForms(columns.context.environment)
-    ? withOrderAndSets(written, product.order, select.distinct, context)
-    : written;
+  const { items, orderBy, distinctOn, groupBy, having } = columns.context.environment.ignoresOrderAndSets
+    ? written
+    : withOrderAndSets(written, product.order, select.distinct, context);
   // Keys of ORDER BY and DISTINCT ON that are not selected become hidden columns.
   const unselected = [...orderBy.map(({ expression }) => expression), ...distinctOn].filter(
     (key) => !items.some(({ expression }) => idOf(expression) === idOf(key)),
@@ -310,7 +309,7 @@ function resultWithoutRows(expression: Expression, calls: readonly Call[]): 0 | 
   return isStrict && childrenOf(expression).some((each) => resultWithoutRows(each, calls) === null) ? null : undefined;
 }
 
-function itemsOf(select: ViewSelect, scope: readonly Named[], { resolver, columns }: SelectContext): Item[] {
+function itemsOf(select: ViewSelect, scope: readonly Named[], { resolver }: SelectContext): Item[] {
   return select.items.flatMap((item, index): Item[] => {
     const { at } = item;
     if (item.kind === "expression")
@@ -332,7 +331,6 @@ function itemsOf(select: ViewSelect, scope: readonly Named[], { resolver, column
         scope.flatMap(({ relation }) => relation ?? []),
       );
     if (chosen.length === 0) throw new SqlError("SELECT * needs a table in FROM.", at);
-    if (source && chosen[0]!.relation !== source.text) columns.context.environment.onLaterForm?.();
     return chosen.map(({ name, column }) => ({ name, expression: { ...column.reference, at } }));
   });
 }
@@ -343,9 +341,7 @@ export function selectedBy(key: Expression, items: readonly Item[], { context }:
     if (key.source !== undefined) return undefined;
     const named = withName(key.name, items, ({ name }) => name)[0];
     if (named === undefined || named.name === key.name) return named?.expression;
-    if (context.environment.hasFormerMeanings) return undefined;
-    context.environment.onLaterForm?.();
-    return named.expression;
+    return context.environment.hasExactAliases ? undefined : named.expression;
   }
   if (key.kind !== "literal" || key.type?.kind !== "INTEGER") return undefined;
   const item = items[(key.value as number) - 1];

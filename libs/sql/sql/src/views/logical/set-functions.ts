@@ -20,7 +20,6 @@ export interface Expansion extends Derived {
 export function expansionOf(calls: readonly Expression[], columns: Columns, isOuter = false): Expansion {
   const { environment } = columns.context;
   const { at } = calls[0]!;
-  environment.onExtendedForm?.();
   const values = calls.map((call) => columns.computed("VALUE", call, typeOfSet(call, columns)));
   const ordinal = columns.declare(undefined, "ORDINALITY", Types.BIGINT, at);
   return {

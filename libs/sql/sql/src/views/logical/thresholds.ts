@@ -27,8 +27,8 @@ export function withCondition(
  * comparison.
  */
 function asThreshold(from: ViewNode, join: ViewNode, condition: Expression, columns: Columns): ViewNode | undefined {
-  // The callback is absent for a view with the plan of release 0.6, which lacks this step, and for a query that runs once.
-  if (columns.context.environment.onExtendedForm === undefined) return undefined;
+  const { isView, joinsScalarSubqueries } = columns.context.environment;
+  if (!isView || joinsScalarSubqueries) return undefined;
   if (join.kind !== "join" || join.left !== from || !join.isLookup || join.equalities.length > 0) return undefined;
   if (condition.kind !== "comparison" || !/^[<>]=?$/.test(condition.operator)) return undefined;
   const sides = [condition.left, condition.right];
