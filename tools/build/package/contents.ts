@@ -118,6 +118,9 @@ export const bundled: readonly Bundled[] = [
     ],
     external: ["@grpc/grpc-js"],
   },
+  {
+    modules: ["@aws-sdk/credential-provider-http", "@aws-sdk/credential-provider-ini", "@aws-sdk/nested-clients/sts"],
+  },
   { modules: ["@sinclair/typebox", "@sinclair/typebox/value"] },
   { modules: ["ajv"] },
   { modules: ["ajv-formats/dist/formats"] },

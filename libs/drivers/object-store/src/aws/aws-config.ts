@@ -51,11 +51,6 @@ export class AwsConfig {
     return parts.length === 0 ? undefined : new Map(parts.flatMap((part) => [...part].filter(([, value]) => value)));
   }
 
-  /** A section of the config file that a profile refers to. */
-  section(type: "sso-session" | "services", name: string): Section | undefined {
-    return this.config.get(`${type} ${name}`);
-  }
-
   /** An empty variable counts as absent. */
   variable(name: string): string | undefined {
     return this.env[name]?.trim() || undefined;
@@ -73,19 +68,19 @@ export class AwsConfig {
   }
 
   /** Source: AWS SDKs and Tools Reference Guide, "Service-specific endpoints". */
-  endpointOf(service: "s3" | "sts" | "sso" | "sso_oidc"): string | undefined {
+  endpointOf(service: "s3" | "sts"): string | undefined {
     if (this.isOn("ignore_configured_endpoint_urls")) return undefined;
     const services = this.profile()?.get("services");
     return (
       this.variable(`AWS_ENDPOINT_URL_${service.toUpperCase()}`) ??
       this.variable("AWS_ENDPOINT_URL") ??
-      (services ? this.section("services", services)?.get(`${service}.endpoint_url`) : undefined) ??
+      (services ? this.config.get(`services ${services}`)?.get(`${service}.endpoint_url`) : undefined) ??
       this.profile()?.get("endpoint_url")
     );
   }
 }
 
-export function homeOf({ HOME, USERPROFILE, HOMEDRIVE = "C:", HOMEPATH }: Environment): string | undefined {
+function homeOf({ HOME, USERPROFILE, HOMEDRIVE = "C:", HOMEPATH }: Environment): string | undefined {
   const windowsHome = HOMEPATH ? HOMEDRIVE + HOMEPATH : undefined;
   return HOME || USERPROFILE || windowsHome;
 }

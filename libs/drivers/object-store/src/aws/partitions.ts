@@ -35,15 +35,6 @@ export function isRegion(text: string): boolean {
   return /^[\w-]+$/.test(text);
 }
 
-/** The endpoint of a service that issues credentials, by its host name's first labels. */
-export function serviceUrlOf(service: "sts" | "portal.sso" | "oidc", region: string, variant: EndpointVariant): URL {
-  if (!isRegion(region)) throw new ObjectStoreError("settings", `${region} is not the name of a region`);
-  const { name, domain, dualStackDomain } = partitionOf(region);
-  // GovCloud's ordinary endpoints are its FIPS endpoints.
-  const fips = variant.fips && (variant.dualStack || name !== "aws-us-gov") ? "-fips" : "";
-  return new URL(`https://${service}${fips}.${region}.${variant.dualStack ? dualStackDomain : domain}`);
-}
-
 /** Parses the URL of an endpoint. The message omits the text, which may contain a password. */
 export function endpointUrlOf(text: string, what: string): URL {
   if (/^https?:\/\/[^@?#]+$/i.test(text) && URL.canParse(text)) return new URL(text);

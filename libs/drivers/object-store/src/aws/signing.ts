@@ -17,9 +17,9 @@ export async function sha256Of(body: Uint8Array = new Uint8Array()): Promise<str
 /** Adds a Signature Version 4. The header `x-amz-content-sha256` must hold the hash of the body. */
 export async function signed(
   request: HttpRequest,
-  scope: { service: string; region: string; credentials: Credentials; nowMs: number },
+  scope: { region: string; credentials: Credentials; nowMs: number },
 ): Promise<HttpRequest> {
-  const { service, region, credentials, nowMs } = scope;
+  const { region, credentials, nowMs } = scope;
   const cache = signingKeys.get(credentials) ?? new Map<string, ArrayBuffer>();
   signingKeys.set(credentials, cache);
   library ??= createRequire(__filename)("aws4fetch") as typeof import("aws4fetch");
@@ -31,7 +31,7 @@ export async function signed(
     secretAccessKey: credentials.secretAccessKey,
     sessionToken: credentials.sessionToken,
     datetime: new Date(nowMs).toISOString().replace(/[:-]|\.\d{3}/g, ""),
-    service,
+    service: "s3",
     region,
     cache,
   }).sign();

@@ -5,12 +5,13 @@ import { AwsConfig } from "../aws/aws-config";
 import { MADE_UP_KEYS, s3Error, startMockS3 } from "../testing/mock-s3";
 import { closeMockServers, type MockRequest, type MockResponse, startMockServer } from "../testing/mock-server";
 import { resolveAllToLoopback, useScratchFolders } from "../testing/scratch";
-import { containerUrlOf } from "./container";
 import { instanceUrlOf, isInstanceRoleDisabled } from "./instance";
 
 const scratch = useScratchFolders();
 resolveAllToLoopback();
 afterEach(closeMockServers);
+const ownEnv = process.env;
+afterEach(() => void (process.env = ownEnv));
 
 const LATER = "2999-01-01T00:00:00Z";
 const ROLES = "/latest/meta-data/iam/security-credentials/";
@@ -30,9 +31,11 @@ function issue(request: MockRequest): MockResponse {
     const { refreshToken } = JSON.parse(body.toString()) as { refreshToken: string };
     return json({ accessToken: `from-${refreshToken}`, refreshToken: "next", expiresIn: 3600 });
   }
-  if (target === "/federation/credentials?account_id=1&role_name=a%2Bb") {
+  if (/^\/federation\/credentials\?(?=.*account_id=1)(?=.*role_name=a%2Bb)/.test(target)) {
     const accessKeyId = `sso(${headers["x-amz-sso_bearer_token"]})`;
-    return json({ roleCredentials: { accessKeyId, secretAccessKey: "s", expiration: Date.parse(LATER) } });
+    return json({
+      roleCredentials: { accessKeyId, secretAccessKey: "s", sessionToken: "t", expiration: Date.parse(LATER) },
+    });
   }
   const form = new URLSearchParams(body.toString());
   const [action, id] = [
@@ -53,12 +56,16 @@ async function scene(files: Record<string, string | Buffer> = {}) {
   const HOME = scratch(files);
   const base = {
     HOME,
+    AWS_LOGIN_CACHE_DIRECTORY: join(HOME, ".aws/login/cache"),
     AWS_ENDPOINT_URL: services.url,
     AWS_EC2_METADATA_SERVICE_ENDPOINT: services.url,
     AWS_METADATA_SERVICE_TIMEOUT: "86400",
   };
-  const open = (env: Record<string, string> = {}, credentials?: string) =>
-    s3.open({ env: { ...base, ...env }, credentials });
+  const open = (env: Record<string, string> = {}, credentials?: string) => {
+    // AWS's libraries read the process's environment, which is the store's in every program.
+    process.env = { ...base, ...env };
+    return s3.open({ env: process.env, credentials });
+  };
   const signer = async (env?: Record<string, string>, credentials?: string) => {
     await (await open(env, credentials)).get("a");
     return signerOf(s3.requests.at(-1)!);
@@ -112,18 +119,38 @@ describe("a profile", () => {
   const cacheOf = (name: string) => `.aws/sso/cache/${createHash("sha1").update(name).digest("hex")}.json`;
   const files = {
     ".aws/credentials": Buffer.from(`\ufeff${keys("base", "base")}${keys("own", "own")}`, "utf16le"),
-    [cacheOf("team")]: JSON.stringify({ accessToken: "old", expiresAt: "2020-01-01T00:00:00Z", refreshToken: "first" }),
-    [cacheOf("https://valid")]: JSON.stringify({ accessToken: "cached", expiresAt: "2999-01-01T00:00:00UTC" }),
+    [cacheOf("team")]: JSON.stringify({
+      accessToken: "old",
+      expiresAt: "2020-01-01T00:00:00Z",
+      refreshToken: "first",
+      clientId: "c",
+      clientSecret: "s",
+    }),
+    [cacheOf("https://valid")]: JSON.stringify({ accessToken: "cached", expiresAt: LATER }),
     [cacheOf("https://expired")]: JSON.stringify({ accessToken: "old", expiresAt: "2020-01-01T00:00:00Z" }),
+    [`.aws/login/cache/${createHash("sha256").update("ada").digest("hex")}.json`]: JSON.stringify({
+      accessToken: {
+        accessKeyId: "console",
+        secretAccessKey: "s",
+        sessionToken: "t",
+        accountId: "1",
+        expiresAt: LATER,
+      },
+      clientId: "c",
+      refreshToken: "r",
+      dpopKey: "k",
+    }),
     ".aws/config": Object.entries({
       one: "role_arn = one\nsource_profile = base",
       two: "role_arn = two\nsource_profile = one\nexternal_id = x\nduration_seconds = 900\nrole_session_name = me",
       own: "role_arn = role\nsource_profile = own",
       ec2: "role_arn = role\ncredential_source = Ec2InstanceMetadata",
       process: `credential_process = "${process.execPath}" -p "JSON.stringify({Version:1,AccessKeyId:'run',SecretAccessKey:'s'})"`,
-      session: `${sso}sso_session = team\n[sso-session team]\nsso_region = eu-west-1`,
+      session: `${sso}sso_session = team\n[sso-session team]\nsso_start_url = https://team\nsso_region = eu-west-1`,
       legacy: `${sso}sso_start_url = https://valid\nsso_region = eu-west-1`,
       expired: `${sso}sso_start_url = https://expired\nsso_region = eu-west-1`,
+      login: "login_session = ada",
+      loggedOut: "login_session = bob",
       cycle: "role_arn = role\nsource_profile = cycle",
       mfa: "role_arn = role\nsource_profile = base\nmfa_serial = 1",
       failing: "credential_process = exit 3",
@@ -138,6 +165,7 @@ describe("a profile", () => {
     ["ec2", "role(instance(imds-token))"],
     ["process", "run"],
     ["legacy", "sso(cached)"],
+    ["login", "console"],
   ])("%s signs as %s", async (AWS_PROFILE, expected) => {
     expect(await (await scene(files)).signer({ AWS_PROFILE })).toBe(expected);
   });
@@ -146,7 +174,8 @@ describe("a profile", () => {
     const { signer, services, faults } = await scene(files);
     faults.push({ status: 400, body: "<ErrorResponse><Error><Code>Throttling</Code></Error></ErrorResponse>" });
     expect(await signer({ AWS_PROFILE: "two" })).toBe("two(one(base))");
-    expect(String(services.requests[2]!.body)).toMatch(/RoleSessionName=me&DurationSeconds=900&ExternalId=x$/);
+    const form = Object.fromEntries(new URLSearchParams(String(services.requests[2]!.body)));
+    expect(form).toMatchObject({ RoleSessionName: "me", DurationSeconds: "900", ExternalId: "x" });
   });
 
   it("refreshes an SSO token, and stores it for the next time", async () => {
@@ -157,7 +186,8 @@ describe("a profile", () => {
 
   it.each([
     ["absent", /neither the config file nor/],
-    ["expired", /run aws sso login --profile expired/],
+    ["expired", /the profile expired: .* run aws sso login/],
+    ["loggedOut", /the profile loggedOut: /],
     ["cycle", /forms a cycle/],
     ["mfa", /needs a prompt/],
     ["failing", /it failed \(3\)/],
@@ -179,8 +209,43 @@ it("gets new credentials, with the rotated token file, when the store reports th
   expect(s3.requests.map(signerOf)).toEqual(["web(first)", "web(first)", "web(second)"]);
 });
 
-it("reports why STS rejects a web identity", async () => {
-  const { signer, faults, HOME } = await scene({ jwt: "jwt" });
+it("calls STS through the store's proxy", async () => {
+  const { signer, HOME, services } = await scene({ jwt: "jwt" });
+  const proxy = await startMockServer(issue);
+  const AWS_ENDPOINT_URL_STS = `http://sts.localhost:${services.port}`;
+  const env = { AWS_WEB_IDENTITY_TOKEN_FILE: join(HOME, "jwt"), AWS_ROLE_ARN: "web", AWS_ENDPOINT_URL_STS };
+  expect(await signer({ ...env, HTTP_PROXY: proxy.url })).toBe("web(jwt)");
+  expect(proxy.requests).toMatchObject([{ target: `${AWS_ENDPOINT_URL_STS}/` }]);
+  expect(services.requests).toEqual([]);
+});
+
+it("sends a container's token in plain text only to this host's agent", async () => {
+  const { signer, services } = await scene();
+  const AWS_CONTAINER_CREDENTIALS_FULL_URI = `http://127.0.0.1.localhost:${services.port}/container`;
+  await expect(signer({ AWS_CONTAINER_CREDENTIALS_FULL_URI })).rejects.toThrow("the container role: URL not accepted");
+  expect(services.requests).toEqual([]);
+});
+
+it("loads no library of AWS for keys or an instance role", async () => {
+  const { signer } = await scene({ ".aws/credentials": keys("own", "own") });
+  const libraries = ["credential-provider-http", "credential-provider-ini", "nested-clients/sts"];
+  const load = jest.fn();
+  jest.resetModules();
+  for (const name of libraries) jest.doMock(`@aws-sdk/${name}`, load);
+  try {
+    expect([await signer(MADE_UP_KEYS), await signer({ AWS_PROFILE: "own" }), await signer()]).toEqual([
+      "MADEUP",
+      "own",
+      "instance(imds-token)",
+    ]);
+    expect(load).not.toHaveBeenCalled();
+  } finally {
+    for (const name of libraries) jest.dontMock(`@aws-sdk/${name}`);
+  }
+});
+
+it("reports why STS rejects a web identity, and tries no later source", async () => {
+  const { signer, faults, HOME, services } = await scene({ jwt: "jwt" });
   faults.push({
     status: 403,
     body: "<ErrorResponse><Error><Code>AccessDenied</Code><Message>No</Message></Error></ErrorResponse>",
@@ -188,6 +253,7 @@ it("reports why STS rejects a web identity", async () => {
   await expect(signer({ AWS_WEB_IDENTITY_TOKEN_FILE: join(HOME, "jwt"), AWS_ROLE_ARN: "web" })).rejects.toThrow(
     "403 AccessDenied: No",
   );
+  expect(services.requests).toHaveLength(1);
 });
 
 describe("the instance role", () => {
@@ -216,18 +282,9 @@ describe("the instance role", () => {
 });
 
 // These functions only compute addresses.
-it("knows the default addresses, and sends no token in plain text to other hosts", async () => {
+it("knows the default addresses", async () => {
   const config = (env: Record<string, string> = {}) => AwsConfig.load(env);
   expect(isInstanceRoleDisabled(await config())).toBe(true);
   expect(instanceUrlOf(await config()).host).toBe("169.254.169.254");
   expect(instanceUrlOf(await config({ AWS_EC2_METADATA_SERVICE_ENDPOINT_MODE: "IPv6" })).host).toBe("[fd00:ec2::254]");
-  expect(containerUrlOf(await config({ AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "/v2" }))?.href).toBe(
-    "http://169.254.170.2/v2",
-  );
-  for (const env of [
-    await config({ AWS_CONTAINER_CREDENTIALS_FULL_URI: "http://127.0.0.1.example.org/" }),
-    await config({ AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: "@example.org/" }),
-  ]) {
-    expect(() => containerUrlOf(env)).toThrow("must");
-  }
 });

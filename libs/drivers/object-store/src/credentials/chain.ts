@@ -2,12 +2,10 @@
 // one would sign requests as someone else. Source: AWS SDKs and Tools Reference Guide, "Standardized credential providers".
 import type { Section } from "../aws/shared-files";
 import { ObjectStoreError } from "../object-store-error";
-import { fromContainer } from "./container";
+import { assumeRole, assumeRoleWithWebIdentity, fromContainer, fromSignIn } from "./aws-providers";
 import { fromProcess } from "./credential-process";
 import { type Credentials, credentialsOf, type Lookup, sourceFailure } from "./credentials";
 import { fromInstance } from "./instance";
-import { fromSso } from "./sso";
-import { assumeRole, assumeRoleWithWebIdentity } from "./sts";
 
 export type Source = (lookup: Lookup) => Promise<Credentials | undefined> | Credentials | undefined;
 
@@ -17,6 +15,8 @@ const NAMED_SOURCES = new Map<string, Source>([
   ["EcsContainer", fromContainer],
   ["Ec2InstanceMetadata", fromInstance],
 ]);
+
+const SIGN_IN_KEYS = ["sso_session", "sso_start_url", "login_session"];
 
 const CHAIN: readonly Source[] = [fromVariables, fromSelectedProfile, fromWebIdentity, fromContainer, fromInstance];
 
@@ -82,7 +82,7 @@ function fromSelectedProfile(lookup: Lookup): Promise<Credentials | undefined> |
 }
 
 /**
- * Returns the credentials of a profile: its keys, a role that it assumes, a process's output, or single sign-on. `referrers`
+ * Returns the credentials of a profile: its keys, a role that it assumes, a process's output, or a cached sign-in. `referrers`
  * are the profiles that led to this one through `source_profile`.
  */
 async function fromProfile(
@@ -117,9 +117,7 @@ async function fromProfile(
   if (role && tokenFile) return assumeRoleWithWebIdentity(lookup, role, tokenFile);
   if (role) throw sourceFailure(source, "role_arn needs source_profile, credential_source or web_identity_token_file");
   if (command) return fromProcess(lookup, name, command);
-  if (profile.has("sso_session") || profile.has("sso_start_url")) return fromSso(lookup, name, profile);
-  if (profile.has("login_session"))
-    throw sourceFailure(source, `login_session is not supported; ${exportAdvice(name)}`);
+  if (SIGN_IN_KEYS.some((key) => profile.has(key))) return fromSignIn(lookup, name);
   return profile.has("credential_source") ? fromSourceOf(lookup, name, profile, referrers) : undefined;
 }
 
@@ -133,7 +131,10 @@ async function fromSourceOf(
   const source = `the profile ${name}`;
   const sourceProfile = profile.get("source_profile");
   const sourceName = profile.get("credential_source");
-  if (profile.has("mfa_serial")) throw sourceFailure(source, `mfa_serial needs a prompt; ${exportAdvice(name)}`);
+  if (profile.has("mfa_serial")) {
+    const remedy = `use another profile with credential_process = aws configure export-credentials --profile ${name}`;
+    throw sourceFailure(source, `mfa_serial needs a prompt; ${remedy}`);
+  }
   if (sourceProfile && sourceName) throw sourceFailure(source, "it has both source_profile and credential_source");
   const find = sourceProfile
     ? () => fromProfile(lookup, sourceProfile, [...referrers, name])
@@ -142,8 +143,4 @@ async function fromSourceOf(
   const credentials = await find(lookup);
   if (!credentials) throw sourceFailure(source, `its source ${sourceProfile ?? sourceName} has no credentials`);
   return credentials;
-}
-
-function exportAdvice(name: string): string {
-  return `use another profile with credential_process = aws configure export-credentials --profile ${name}`;
 }

@@ -1,8 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { textOf } from "@moldau/config";
-import { type HttpClient, type HttpRequest, type HttpResponse, TransportError } from "@moldau/http-client";
+import type { HttpClient } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
-import { backOff, isTransientStatus } from "../http/retries";
 import { ObjectStoreError } from "../object-store-error";
 
 export interface Credentials {
@@ -24,14 +23,11 @@ export interface Lookup {
   signal: AbortSignal;
 }
 
-const ATTEMPTS_MAX = 3;
-const TIMEOUT_MS = 10_000;
-
 export function sourceFailure(source: string, problem: string): ObjectStoreError {
   return new ObjectStoreError("credentials", `cannot get credentials from ${source}: ${problem}`);
 }
 
-/** Checks the values that a source returned. The expiration is a date in ISO 8601, or milliseconds since the epoch. */
+/** Checks the values that a source returned. The expiration is a Date, or a date in ISO 8601. */
 export function credentialsOf(
   source: string,
   found: Record<"id" | "secret" | "token" | "expiration", unknown>,
@@ -68,29 +64,4 @@ export async function readToken(source: string, path: string): Promise<string> {
   } catch (error) {
     throw sourceFailure(source, `cannot read the token file (${(error as Error).message})`);
   }
-}
-
-/** Sends a request to a source and retries transient failures. Returns the last response, whatever its status. */
-export async function requestFrom(
-  source: string,
-  { http, signal }: Lookup,
-  request: HttpRequest,
-  isTransient = (response: HttpResponse) => isTransientStatus(response.status),
-): Promise<HttpResponse> {
-  for (let attempt = 1; ; attempt++) {
-    let response: HttpResponse | undefined;
-    try {
-      response = await http.send({ timeoutMs: TIMEOUT_MS, ...request, signal });
-      if (attempt === ATTEMPTS_MAX || !isTransient(response)) return response;
-    } catch (error) {
-      if (!(error instanceof TransportError)) throw error;
-      if (attempt === ATTEMPTS_MAX || !error.isRetriable) throw sourceFailure(source, error.message);
-    }
-    await backOff(attempt, signal, response);
-  }
-}
-
-/** Appends a path to an endpoint, which may have a path of its own. */
-export function below(endpoint: URL, path: string): URL {
-  return new URL(endpoint.href.replace(/\/+$/, "") + path);
 }

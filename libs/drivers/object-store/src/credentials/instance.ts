@@ -1,11 +1,13 @@
 // The role of an EC2 instance. Source: AWS SDKs and Tools Reference Guide, "IMDS credential provider".
 // The instance metadata service (IMDS) takes three requests: for a session token (IMDSv2), for the name of the role, and for
 // its credentials. If no token is issued, the other two are tried without one (IMDSv1).
-import { TransportError } from "@moldau/http-client";
+// AWS's library would send them through Node's global proxy, and so could get the role of the proxy's own instance.
+import { type HttpRequest, type HttpResponse, TransportError } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
 import { endpointUrlOf } from "../aws/partitions";
 import { encode } from "../aws/signing";
-import { below, type Credentials, credentialsOf, jsonOf, type Lookup, requestFrom, sourceFailure } from "./credentials";
+import { backOff, isTransientStatus } from "../http/retries";
+import { type Credentials, credentialsOf, jsonOf, type Lookup, sourceFailure } from "./credentials";
 
 const SOURCE = "the instance role";
 const DEFAULT_ENDPOINTS = new Map([
@@ -17,6 +19,7 @@ const ROLES_PATH = "/latest/meta-data/iam/security-credentials/";
 const TOKEN_TTL_SECONDS = "300";
 /** The responses of a service, or of an emulator of it, that has no IMDSv2. */
 const NO_TOKENS = [403, 404, 405];
+const ATTEMPTS_MAX = 3;
 
 export function instanceUrlOf(config: AwsConfig): URL {
   const mode = config.setting("ec2_metadata_service_endpoint_mode") ?? "IPv4";
@@ -42,7 +45,7 @@ export async function fromInstance(lookup: Lookup): Promise<Credentials | undefi
   if (!(timeoutSeconds > 0)) throw sourceFailure(SOURCE, "AWS_METADATA_SERVICE_TIMEOUT must be a number of seconds");
   const requestOf = (method: string, path: string, headers: Record<string, string>) => ({
     method,
-    url: below(endpoint, path),
+    url: new URL(endpoint.href.replace(/\/+$/, "") + path),
     headers,
     timeoutMs: timeoutSeconds * 1000,
     isDirect: true,
@@ -58,7 +61,7 @@ export async function fromInstance(lookup: Lookup): Promise<Credentials | undefi
   });
   let tokenResponse = await probe(tokenRequest);
   if (tokenResponse && tokenResponse.status !== 200 && !NO_TOKENS.includes(tokenResponse.status))
-    tokenResponse = await requestFrom(SOURCE, lookup, tokenRequest);
+    tokenResponse = await sendWithRetries(lookup, tokenRequest);
   const token = tokenResponse?.status === 200 ? tokenResponse.body.toString().trim() : undefined;
   // The token's response does not reach a container if the instance's hop limit is 1. IMDSv1 may still work then.
   if (token === undefined && config.isOn("ec2_metadata_v1_disabled")) return undefined;
@@ -66,7 +69,7 @@ export async function fromInstance(lookup: Lookup): Promise<Credentials | undefi
   const headers: Record<string, string> = token ? { "x-aws-ec2-metadata-token": token } : {};
 
   const rolesRequest = requestOf("GET", ROLES_PATH, headers);
-  const roles = await (token ? requestFrom(SOURCE, lookup, rolesRequest) : probe(rolesRequest));
+  const roles = await (token ? sendWithRetries(lookup, rolesRequest) : probe(rolesRequest));
   if (roles?.status === 401 && !token) {
     throw sourceFailure(
       SOURCE,
@@ -75,10 +78,25 @@ export async function fromInstance(lookup: Lookup): Promise<Credentials | undefi
   }
   if (roles?.status !== 200) return undefined;
   const role = roles.body.toString().trim().split("\n")[0]!.trim();
-  const response = await requestFrom(SOURCE, lookup, requestOf("GET", ROLES_PATH + encode(role), headers));
+  const response = await sendWithRetries(lookup, requestOf("GET", ROLES_PATH + encode(role), headers));
   if (response.status !== 200)
     throw sourceFailure(SOURCE, `the metadata service responded with status ${response.status}`);
   const { Code = "Success", AccessKeyId, SecretAccessKey, Token, Expiration } = jsonOf(SOURCE, response.body);
   if (Code !== "Success") throw sourceFailure(SOURCE, `the metadata service reports ${JSON.stringify(Code)}`);
   return credentialsOf(SOURCE, { id: AccessKeyId, secret: SecretAccessKey, token: Token, expiration: Expiration });
+}
+
+/** Returns the last response, whatever its status. */
+async function sendWithRetries({ http, signal }: Lookup, request: HttpRequest): Promise<HttpResponse> {
+  for (let attempt = 1; ; attempt++) {
+    let response: HttpResponse | undefined;
+    try {
+      response = await http.send({ ...request, signal });
+      if (attempt === ATTEMPTS_MAX || !isTransientStatus(response.status)) return response;
+    } catch (error) {
+      if (!(error instanceof TransportError)) throw error;
+      if (attempt === ATTEMPTS_MAX || !error.isRetriable) throw sourceFailure(SOURCE, error.message);
+    }
+    await backOff(attempt, signal, response);
+  }
 }

@@ -102,7 +102,6 @@ export class S3Client {
       const credentials = await this.settings.credentials.get(signal);
       const { endpoint } = this;
       const scope = {
-        service: "s3",
         region: signingRegionOf(endpoint),
         credentials,
         nowMs: Date.now() + this.clockOffsetMs,

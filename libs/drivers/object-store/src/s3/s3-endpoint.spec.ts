@@ -1,5 +1,4 @@
 import { AwsConfig } from "../aws/aws-config";
-import { serviceUrlOf } from "../aws/partitions";
 import { openObjectStore } from "../open-object-store";
 import { useScratchFolders } from "../testing/scratch";
 import { bucketUrlOf, resolveEndpoint } from "./s3-endpoint";
@@ -30,13 +29,6 @@ it.each<[string, S3Options, string]>([
   ["logs", { region: "eusc-de-east-1" }, "logs.s3.eusc-de-east-1.amazonaws.eu"],
 ])("the bucket %s with %j is at %s", async (bucket, options, url) => {
   expect(await urlOf(bucket, options)).toBe(`https://${url}`);
-});
-
-it("finds STS in the region's partition", () => {
-  expect(serviceUrlOf("sts", "cn-north-1", { fips: false, dualStack: false }).host).toBe(
-    "sts.cn-north-1.amazonaws.com.cn",
-  );
-  expect(serviceUrlOf("sts", "us-east-2", { fips: true, dualStack: true }).host).toBe("sts-fips.us-east-2.api.aws");
 });
 
 it("puts the bucket into the path of a custom endpoint, unless told otherwise", async () => {

@@ -1,6 +1,6 @@
 import type { LookupFunction } from "node:net";
 import type { Environment } from "@moldau/http-client";
-import type { Role } from "../credentials/sts";
+import type { Role } from "../credentials/aws-providers";
 import type { RequestListener } from "../requests";
 
 /** Where the bucket's name goes: in the path, or in the host name. */

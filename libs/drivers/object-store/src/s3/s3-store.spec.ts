@@ -33,7 +33,6 @@ it("signs as in the example of S3's documentation", async () => {
       headers: { "x-amz-content-sha256": "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855" },
     },
     {
-      service: "s3",
       region: "us-east-1",
       nowMs: Date.UTC(2013, 4, 24),
       credentials: { accessKeyId: "EXAMPLE", secretAccessKey: "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", source: "" },

@@ -1,9 +1,9 @@
 import { HttpClient, intoOneBuffer, proxyOf } from "@moldau/http-client";
 import { AwsConfig } from "../aws/aws-config";
+import { assumeRole } from "../credentials/aws-providers";
 import { credentialChain } from "../credentials/chain";
 import { credentialsOf } from "../credentials/credentials";
 import { RenewedCredentials } from "../credentials/renewal";
-import { assumeRole } from "../credentials/sts";
 import { trustIncluding } from "../http/trust";
 import { checkKey, checkPrefix } from "../keys";
 import type { CallOptions, ObjectStore } from "../object-store";
