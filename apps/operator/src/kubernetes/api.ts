@@ -1,4 +1,4 @@
-// A client for the few requests to the Kubernetes API that the operator needs. The official client does not load on Node 20.
+// A client for the few requests to the Kubernetes API that the operator needs. The README explains why it is not the official one.
 import { readFile } from "node:fs/promises";
 import { isIPv6 } from "node:net";
 import { createInterface } from "node:readline";
