@@ -3,6 +3,7 @@ export * from "./assert";
 export * from "./backoff";
 export * from "./bounded-map";
 export * from "./buffer-pool";
+export * from "./decode-text";
 export * from "./failure-domains";
 export * from "./fake-timers";
 export * from "./fields";

@@ -7,11 +7,11 @@ export interface PropertiesEntry {
 
 /**
  * Parses a Java properties file: `key=value`, `key: value` or `key value` lines, comments, escapes, and lines that continue after a `\\`.
- * Source: java.util.Properties.load. In addition, a byte order mark is skipped.
+ * Source: java.util.Properties.load. In addition, a byte order mark counts as white space.
  */
 export function parseProperties(text: string): PropertiesEntry[] {
   const entries: PropertiesEntry[] = [];
-  const lines = text.replace(/^\uFEFF/, "").split(/\r\n|\r|\n/);
+  const lines = text.split(/\r\n|\r|\n/);
   for (let i = 0; i < lines.length; i++) {
     const line = i + 1;
     let logical = lines[i]!.trimStart();

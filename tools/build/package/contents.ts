@@ -128,6 +128,7 @@ export const bundled: readonly Bundled[] = [
   { modules: ["cli-progress"] },
   { modules: ["commander"] },
   { modules: ["croner"] },
+  { modules: ["diff"] },
   { modules: ["fast-xml-parser"] },
   { modules: ["find-my-way"] },
   { modules: ["https-proxy-agent"], external: ["supports-color"] },

@@ -1,4 +1,4 @@
-import { compareText } from "@moldau/base";
+import { compareText, decodeFile } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { NothingToShift, planReset, type Reset, type ResetTarget, type TopicPartition } from "@moldau/inspect";
 import type { Command } from "commander";
@@ -17,7 +17,6 @@ import {
 import { withTopic } from "../nearest";
 import { type GroupOffsets, offsetsOfGroup } from "../groups/group-offsets";
 import { formatOffsetsFile, parseOffsetsFile } from "../groups/offsets-file";
-import { decodeText } from "../terminal/decode-text";
 import { parseTopicScope } from "../groups/topic-scope";
 
 interface Options {
@@ -163,7 +162,7 @@ async function read({ terminal }: Session, path: string): Promise<string> {
   }
   const chunks: Uint8Array[] = [];
   for await (const chunk of terminal.input.chunks()) chunks.push(chunk);
-  return decodeText(Buffer.concat(chunks));
+  return decodeFile(Buffer.concat(chunks));
 }
 
 function checkScope({ topic, allTopics }: Options, target: ResetTarget): void {

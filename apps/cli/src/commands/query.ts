@@ -1,3 +1,4 @@
+import { decodeFile } from "@moldau/base";
 import { type Command, Option } from "commander";
 import {
   collect,
@@ -92,5 +93,5 @@ async function readStatement({ terminal }: Session, file: string): Promise<strin
   if (file !== "-") return terminal.readFile(file);
   const chunks: Uint8Array[] = [];
   for await (const chunk of terminal.input.chunks()) chunks.push(chunk);
-  return Buffer.concat(chunks).toString();
+  return decodeFile(Buffer.concat(chunks));
 }

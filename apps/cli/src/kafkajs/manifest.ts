@@ -1,5 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { decodeFile } from "@moldau/base";
 
 export type Versions = Record<string, unknown>;
 
@@ -27,7 +28,7 @@ export function readManifest(folder: string): Manifest | undefined {
   const file = join(folder, "package.json");
   if (!existsSync(file)) return undefined;
   try {
-    return JSON.parse(readFileSync(file, "utf8").trimStart()) as Manifest;
+    return JSON.parse(decodeFile(readFileSync(file))) as Manifest;
   } catch (cause) {
     throw new Error(`${file} cannot be read: ${(cause as Error).message}`, { cause });
   }

@@ -25,7 +25,7 @@ export async function diffSchemas(
   const [oldWord, newWord] = await bothSides(registry, subject, sides);
   const [before, after] = await Promise.all([load(oldWord), load(newWord)]);
   const { backward, forward, ...texts } = compareSchemas({ before: before.source, after: after.source });
-  const lines = lineDiff(before.linesOf(texts.before), after.linesOf(texts.after));
+  const lines = await lineDiff(before.linesOf(texts.before), after.linesOf(texts.after));
   const verdict = (what: string, found: readonly string[]) =>
     [`${what}: ${found.length === 0 ? "yes" : "no"}`, ...found].join("\n  ");
   const text = [

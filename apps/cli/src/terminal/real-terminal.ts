@@ -1,4 +1,4 @@
-import { splitAddress, timerMs } from "@moldau/base";
+import { decodeFile, splitAddress, timerMs } from "@moldau/base";
 import { fstatSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
@@ -6,7 +6,6 @@ import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Input, type Output, printableLines, type Terminal, unreachable } from "@moldau/admin-kit";
 import { promptSecret } from "./prompt-secret";
-import { decodeText } from "./decode-text";
 
 /** The process's own streams, signals and network. */
 export function realTerminal(): Terminal {
@@ -31,7 +30,7 @@ export function realTerminal(): Terminal {
     wallMs: () => Date.now(),
     // An aborted wait simply ends.
     sleep: (ms, signal) => delay(timerMs(ms), undefined, { signal }).catch(() => undefined),
-    readFile: async (path) => decodeText(await readFile(path)),
+    readFile: async (path) => decodeFile(await readFile(path)),
     async saveFile(path, text) {
       await mkdir(dirname(path), { recursive: true, mode: 0o700 });
       // A new file, so that an old one's permissions do not matter.

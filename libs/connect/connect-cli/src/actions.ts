@@ -1,7 +1,8 @@
 // The actions of `moldau connect`. Each exported function is one subcommand, which calls the REST API of a Connect worker and
 // prints the result.
 import { buffer } from "node:stream/consumers";
-import { asUtf8, CliError, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import { CliError, parseConfigs, plural, type Session, table, usageError } from "@moldau/admin-kit";
+import { decodeFile } from "@moldau/base";
 import { isCapture, remainingSlotWarning } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { Progress } from "./capture/progress";
@@ -261,5 +262,5 @@ async function configOf({ session, argument: path, options }: Invocation): Promi
 }
 
 async function readInput({ terminal }: Session, path: string): Promise<string> {
-  return path === "-" ? (await buffer(asUtf8(terminal.input.chunks()))).toString() : terminal.readFile(path);
+  return path === "-" ? decodeFile(await buffer(terminal.input.chunks())) : terminal.readFile(path);
 }

@@ -14,7 +14,7 @@ const textOf = (value: unknown): string | undefined => (typeof value === "string
 
 /** Reads a .properties file, the keys as JSON or YAML, a body for POST /connectors, or Strimzi's KafkaConnector. */
 export async function parseConnectorFile(path: string, content: string): Promise<ConnectorFile> {
-  const text = content.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
+  const text = content.replace(/\r\n?/g, "\n");
   const looksLikeProperties = !/\.(?:json|ya?ml)$/i.test(path) && /^\s*[\w.-]+\s*=/m.test(text);
   if (/\.properties$/i.test(path) || looksLikeProperties) {
     return { config: Object.fromEntries([...parseProperties(text)].map(([key, value]) => [key, value.trim()])) };

@@ -1,5 +1,6 @@
 import { randomInt } from "node:crypto";
 import { readFile } from "node:fs/promises";
+import { decodeFile } from "@moldau/base";
 import {
   ConfigError,
   type ConfigOf,
@@ -93,7 +94,7 @@ async function modelOf({ config, access }: Context<ConfigOf<typeof keys>>) {
 
   let generator: Generator;
   try {
-    const text = file ? (await readFile(file, "utf8")).replace(/^\uFEFF/, "") : config["schema.string"]!;
+    const text = file ? decodeFile(await readFile(file)) : config["schema.string"]!;
     generator = generatorOf(quickstart?.schema ?? parseSchema(text));
     generator.next(randomOf(0, 0), 0);
   } catch (cause) {

@@ -3,6 +3,7 @@
  * own offset. A task reads one page at a time, of the entity that is due first. `http.offset.mode` decides how a page leads to
  * the next.
  */
+import { decodeText } from "@moldau/base";
 import { ConfigError, defineSource, errorKindOf, parseJson, reportIncident } from "@moldau/connect";
 import type { Context, Position, RetriableError, Value } from "@moldau/connect";
 import { incident } from "@moldau/problems";
@@ -221,7 +222,7 @@ async function requestPage(
 
   let body: Value;
   try {
-    body = parseJson(new TextDecoder("utf-8", { fatal: true }).decode(response.body));
+    body = parseJson(decodeText(response.body));
   } catch (cause) {
     const type = response.headers["content-type"] ?? "unknown";
     throw new ConfigError(`The response of ${url.origin} is not JSON in UTF-8. Its content type is ${type}.`, {

@@ -16,7 +16,7 @@ export { nearestName } from "@moldau/base";
 export { joinDirectories, splitDirectories } from "./directory-lists";
 export { settingsOfEnvironment, withoutSettings } from "./sources/environment";
 export { mountedConfigFile, mountedJaasFile } from "./sources/mounted-files";
-export { readConfigFile, textOf } from "./sources/read-config-file";
+export { readConfigFile } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { resourceProblem, validateClientMetricsConfig } from "./resource-problem";
 export { seal, type Sealed, unseal } from "./sealing";

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import { finished } from "node:stream";
+import { decodeText } from "@moldau/base";
 import { HttpError } from "./http-error";
 
 /**
@@ -38,16 +39,10 @@ export function readBody(
   });
 }
 
-/** The encoding of a text that begins with these bytes. Files from Windows may be UTF-16 with a byte order mark. */
-export function encodingOf([first]: Uint8Array): string {
-  if (first === 0xff) return "utf-16le";
-  return first === 0xfe ? "utf-16be" : "utf-8";
-}
-
 /** Returns undefined for an empty body; throws 400 for one that is not JSON. */
 export function parseJson(body: Buffer, parse: (text: string) => unknown = JSON.parse): unknown {
   try {
-    const text = new TextDecoder(encodingOf(body), { fatal: true }).decode(body);
+    const text = decodeText(body);
     return text.trim() === "" ? undefined : parse(text);
   } catch (error) {
     throw new HttpError(400, `the body is not JSON: ${(error as Error).message}`);

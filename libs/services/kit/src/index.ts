@@ -1,6 +1,6 @@
 export { auditChange } from "./audit";
 export * from "./settings/declared-keys";
-export { BodyBudget, encodingOf, parseJson, readBody, readJson } from "./body";
+export { BodyBudget, parseJson, readBody, readJson } from "./body";
 export { createForwarder, type Forwarder, type ForwardOptions, isForwarded } from "./forward";
 export { HttpError } from "./http-error";
 export {

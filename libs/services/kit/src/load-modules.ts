@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import { compileFunction } from "node:vm";
-import { encodingOf } from "./body";
+import { decodeFile } from "@moldau/base";
 
 export interface LoadedModule {
   readonly file: string;
@@ -50,8 +50,7 @@ export async function loadModules(
   }
 
   function evaluate(file: string, module: { exports: Record<string, unknown> }): Record<string, unknown> {
-    const bytes = readFileSync(file);
-    const { code } = transform(new TextDecoder(encodingOf(bytes)).decode(bytes), {
+    const { code } = transform(decodeFile(readFileSync(file)), {
       transforms: file.endsWith("ts") ? ["typescript", "imports"] : ["imports"],
       disableESTransforms: true,
       filePath: file,

@@ -32,7 +32,7 @@ export class Interpreter {
 
   /** Stops at the first error. Rejects with the signal's reason if it is aborted. */
   async run({ text: script, path, depth = 0 }: Script, signal: AbortSignal): Promise<void> {
-    for (const { text, firstLine } of splitScript(script.replace(/^\ufeff/, ""))) {
+    for (const { text, firstLine } of splitScript(script)) {
       try {
         signal.throwIfAborted();
         const sql = substituteVariables(text, this.variables, firstLine);

@@ -1,5 +1,6 @@
 import { buffer } from "node:stream/consumers";
-import { asUtf8, type Session } from "@moldau/admin-kit";
+import type { Session } from "@moldau/admin-kit";
+import { decodeFile } from "@moldau/base";
 import { Interpreter, ScriptError } from "./interpreter";
 import { runPrompt } from "./prompt/prompt";
 import { SqlClient } from "./sql-client";
@@ -32,8 +33,7 @@ export async function runSql(session: Session, options: SqlOptions): Promise<voi
 async function runScript(interpreter: Interpreter, session: Session, { execute, file }: SqlOptions): Promise<void> {
   const { terminal } = session;
   const path = file === "-" ? undefined : file;
-  const text =
-    execute ?? (path ? await terminal.readFile(path) : String(await buffer(asUtf8(terminal.input.chunks()))));
+  const text = execute ?? (path ? await terminal.readFile(path) : decodeFile(await buffer(terminal.input.chunks())));
   const interrupted = terminal.interrupted();
   try {
     await interpreter.run({ text, path }, AbortSignal.any([interrupted, terminal.output.gone]));

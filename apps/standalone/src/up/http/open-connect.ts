@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { textOf } from "@moldau/config";
+import { decodeFile } from "@moldau/base";
 import type { WorkerConfig } from "@moldau/connect-worker";
 import { UsageError } from "@moldau/host";
 import type { Log } from "@moldau/services-kit";
@@ -78,7 +78,7 @@ export async function openConnect(environment: ConnectEnvironment): Promise<Serv
 async function settingsOf(environment: Partial<ConnectEnvironment>) {
   const { client, configFile, traces } = environment;
   const { readSettings } = await import("@moldau/connect-worker");
-  const text = configFile === undefined ? "" : textOf(await readFile(configFile));
+  const text = configFile === undefined ? "" : decodeFile(await readFile(configFile));
   const { config, warnings } = await readSettings({
     text,
     env: {},

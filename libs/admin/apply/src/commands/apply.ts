@@ -6,7 +6,7 @@ import { describeError, printable, type Session, type Terminal, usageError } fro
 import { countText } from "@moldau/base";
 import { Connection } from "../cluster/connection";
 import { readDeclarations } from "../files/declarations";
-import { decodeFile, findFiles } from "../files/find-files";
+import { decodeLines, findFiles } from "../files/find-files";
 import type { Plan } from "../planner/plan";
 import { type Change, type Consent, isDrift, keyOf } from "../planner/resource";
 import { ApplyError, Failures, type Warn } from "../problems";
@@ -103,7 +103,7 @@ async function withPlan(session: Session, flags: ApplyFlags, use: (run: Run) => 
   if (flags.owner === "") throw usageError("--owner needs a name");
   const warn = warningsOf(session);
   const files = findFiles(flags.file.filter((path) => path !== "-"));
-  if (flags.file.includes("-")) files.push({ path: "stdin", text: decodeFile(await buffer(input.chunks())) });
+  if (flags.file.includes("-")) files.push({ path: "stdin", text: decodeLines(await buffer(input.chunks())) });
   const empty = flags.prune && files.find(({ text }) => text.trim() === "");
   if (empty)
     throw new ApplyError([`${empty.path} is empty, as after a failed command; to prune what it declared, remove it`]);

@@ -2,7 +2,7 @@ import { aclName, aclOf } from "../planner/names";
 import { keyOf } from "../planner/resource";
 import { Failures } from "../problems";
 import { readDeclarations } from "./declarations";
-import { decodeFile } from "./find-files";
+import { decodeLines } from "./find-files";
 
 const read = (text: string) =>
   readDeclarations([{ path: "f.yaml", text }], { env: {}, warn: () => undefined }).resources;
@@ -22,7 +22,7 @@ test("numbers keep their digits, in any encoding and with any line ends", () => 
     Buffer.from(text.replaceAll("\n", "\r")),
     Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le"),
   ]) {
-    expect(read(decodeFile(bytes))[0]!.fields).toEqual({
+    expect(read(decodeLines(bytes))[0]!.fields).toEqual({
       a: "9223372036854775807",
       b: "604800000",
       c: "compact,delete",

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { textOf } from "@moldau/config";
+import { decodeFile } from "@moldau/base";
 import { ApplyError } from "../problems";
 
 export interface SourceFile {
@@ -13,8 +13,8 @@ export interface SourceFile {
 export const isSqlFile = (path: string): boolean => /\.k?sql$/i.test(path);
 
 /** Decodes a file in any encoding that an editor may have chosen, and normalizes its line ends. */
-export const decodeFile = (bytes: Buffer): string =>
-  textOf(bytes).replace(/\r+\n?/g, (ends) => (ends.endsWith("\n") ? "\n" : "\n".repeat(ends.length)));
+export const decodeLines = (bytes: Buffer): string =>
+  decodeFile(bytes).replace(/\r+\n?/g, (ends) => (ends.endsWith("\n") ? "\n" : "\n".repeat(ends.length)));
 
 export function unreadable(path: string, error: unknown): string {
   const { code, message } = error as NodeJS.ErrnoException;
@@ -32,7 +32,7 @@ export function findFiles(paths: readonly string[]): SourceFile[] {
       const identity = stat.isFIFO() ? path : realpathSync(path);
       if (seen.has(identity)) return [];
       seen.add(identity);
-      if (!stat.isDirectory()) return [{ path, text: decodeFile(readFileSync(path)), isInFolder }];
+      if (!stat.isDirectory()) return [{ path, text: decodeLines(readFileSync(path)), isInFolder }];
       // Editors, git and the volume of a ConfigMap keep copies under hidden names.
       const names = readdirSync(path).filter((name) => !name.startsWith(".") && name !== "node_modules");
       return names.sort().flatMap((name) => visit(join(path, name), true));

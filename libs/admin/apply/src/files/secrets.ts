@@ -5,7 +5,7 @@ import { dirname, join, resolve } from "node:path";
 import type { Place, Resource } from "../planner/resource";
 import { errorAt } from "../problems";
 import { isMapping } from "./documents";
-import { decodeFile, unreadable } from "./find-files";
+import { decodeLines, unreadable } from "./find-files";
 import type { SecretReference } from "./kinds";
 
 export interface SecretSources {
@@ -18,7 +18,7 @@ export interface SecretSources {
 export function readBeside(at: Place, path: string): string {
   const file = resolve(dirname(at.file), path);
   try {
-    return decodeFile(readFileSync(file));
+    return decodeLines(readFileSync(file));
   } catch (error) {
     throw errorAt(at, unreadable(file, error));
   }

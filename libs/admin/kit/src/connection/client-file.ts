@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { parseClientFile, provideSettings } from "@moldau/base";
+import { decodeFile, parseClientFile, provideSettings } from "@moldau/base";
 import type { Terminal } from "../terminal/terminal";
 
 /** The settings in a file of a Java client or of kcat, with the values of its config providers. */
@@ -16,7 +16,7 @@ export function withProvidedValues(
   settings: ReadonlyMap<string, string>,
   { env }: Pick<Terminal, "env">,
 ): Map<string, string> {
-  const readFile = (path: string) => readFileSync(path, "utf8");
+  const readFile = (path: string) => decodeFile(readFileSync(path));
   const { values, problems } = provideSettings(settings, { env, readFile, resolvePath: resolve });
   return problems.size === 0 ? values : new Map([...settings, ...values]);
 }

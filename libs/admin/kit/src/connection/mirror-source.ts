@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { parseClientFile } from "@moldau/base";
+import { decodeFile, parseClientFile } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import { isMirrorConnectionKey, MIRROR_FILE_KEYS, type MirrorSource } from "@moldau/extensions";
 import { usageError } from "../errors";
@@ -82,7 +82,7 @@ async function clientModuleOf(text: string): Promise<string> {
 }
 
 async function readText(path: string, what: string): Promise<string> {
-  return (await import("@moldau/config")).textOf(await readBytes(path, what));
+  return decodeFile(await readBytes(path, what));
 }
 
 async function readBytes(path: string, what: string): Promise<Buffer> {

@@ -2,7 +2,7 @@
 // A connector's configuration comes from a caller of the REST API, so here they read nothing unless it is allowed.
 import { readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { type ProviderSources, provideSettings, embeddedSecrets, PROVIDER_REFERENCE } from "@moldau/base";
+import { decodeFile, embeddedSecrets, PROVIDER_REFERENCE, type ProviderSources, provideSettings } from "@moldau/base";
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig } from "@moldau/connect-tasks";
 import { ownLoginOf } from "./connector-credentials";
@@ -72,7 +72,7 @@ function provide(reference: string, { providerKeys, env }: ResolveOptions): stri
   // The reference is resolved like a setting of the worker, under the empty key.
   const { values, problems } = provideSettings(new Map([...providerKeys, ["", reference]]), {
     env,
-    readFile: (path) => readFileSync(path, "utf8").replace(/^\uFEFF/, ""),
+    readFile: (path) => decodeFile(readFileSync(path)),
     resolvePath: (...parts) => withoutLinks(resolve(...parts)),
   });
   if (problems.has("")) throw new Error(problems.get(""));

@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { provideSettings } from "@moldau/base";
+import { decodeFile, provideSettings } from "@moldau/base";
 import type { Environment, Setting } from "./environment";
-import { textOf } from "./read-config-file";
 
 /** In this key, `${name}` is a group of a regular expression. */
 const RULES = "ssl.principal.mapping.rules";
@@ -18,7 +17,7 @@ export function replaceReferences(
 ): void {
   const { values, problems, unusable } = provideSettings(new Map([...given].map(([key, { value }]) => [key, value])), {
     env,
-    readFile: (path) => textOf(readFileSync(path)),
+    readFile: (path) => decodeFile(readFileSync(path)),
     resolvePath: resolve,
   });
   for (const [key, cause] of [...unusable, ...problems]) {

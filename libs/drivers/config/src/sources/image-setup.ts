@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
+import { decodeFile } from "@moldau/base";
 import type { Environment, Setting } from "./setting";
 import { brokerConfigDefinitions, protocolsOf, splitList } from "@moldau/config-keys";
-import { textOf } from "./read-config-file";
 
 /** What the start script of a container image works with. */
 export class ImageSetup {
@@ -36,7 +36,7 @@ export class ImageSetup {
   /** The text of a file without its final line breaks, as `$(cat FILE)` has it. Undefined after a problem was recorded. */
   read(path: string, variable: string): string | undefined {
     try {
-      return textOf(readFileSync(path)).replace(/[\r\n]+$/, "");
+      return decodeFile(readFileSync(path)).replace(/[\r\n]+$/, "");
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       this.findings.problems.push(`${variable}: cannot read ${path} (${code}); mount the file there`);

@@ -1,5 +1,4 @@
-import { parseProperties, type PropertiesEntry } from "@moldau/base";
-import { isUtf8 } from "node:buffer";
+import { decodeFile, parseProperties, type PropertiesEntry } from "@moldau/base";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { ConfigError } from "../config-error";
@@ -50,18 +49,8 @@ function hintsAbout(text: string): ConfigFile["hints"] {
   });
 }
 
-/**
- * The text of a file as people save them: UTF-8, or UTF-16 with a byte order mark (PowerShell's `>`), or else Latin-1, which is what
- * Java reads.
- */
-export function textOf(bytes: Buffer): string {
-  if (bytes[0] === 0xff && bytes[1] === 0xfe) return new TextDecoder("utf-16le").decode(bytes);
-  if (bytes[0] === 0xfe && bytes[1] === 0xff) return new TextDecoder("utf-16be").decode(bytes);
-  return isUtf8(bytes) ? new TextDecoder("utf-8").decode(bytes) : bytes.toString("latin1");
-}
-
 function decode(bytes: Buffer, path: string): string {
-  const text = textOf(bytes);
+  const text = decodeFile(bytes);
   if (text.includes("\0")) {
     throw new ConfigError(`cannot read the configuration file ${path}: it is not text; save it as UTF-8`);
   }

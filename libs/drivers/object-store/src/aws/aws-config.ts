@@ -2,7 +2,7 @@
 // variable takes precedence over the profile.
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { textOf } from "@moldau/config";
+import { decodeFile } from "@moldau/base";
 import { errnoOf } from "@moldau/disk";
 import type { Environment } from "@moldau/http-client";
 import { ObjectStoreError } from "../object-store-error";
@@ -92,7 +92,7 @@ async function readSharedFile(env: Environment, variable: string, name: string):
   if (!path) return new Map();
   let text: string;
   try {
-    text = textOf(await readFile(path));
+    text = decodeFile(await readFile(path));
   } catch (error) {
     // A container's user often has a home directory that it cannot enter.
     const absent = named ? ["ENOENT"] : ["ENOENT", "ENOTDIR", "EACCES"];

@@ -1,5 +1,5 @@
 import { readFile } from "node:fs/promises";
-import { textOf } from "@moldau/config";
+import { decodeFile } from "@moldau/base";
 import type { HttpClient } from "@moldau/http-client";
 import type { AwsConfig } from "../aws/aws-config";
 import { ObjectStoreError } from "../object-store-error";
@@ -60,7 +60,7 @@ export function jsonOf(source: string, text: Buffer | string): Record<string, un
 /** Token files are rotated, so each renewal reads them again. */
 export async function readToken(source: string, path: string): Promise<string> {
   try {
-    return textOf(await readFile(path)).trim();
+    return decodeFile(await readFile(path)).trim();
   } catch (error) {
     throw sourceFailure(source, `cannot read the token file (${(error as Error).message})`);
   }

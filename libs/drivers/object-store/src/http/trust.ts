@@ -1,14 +1,14 @@
 import { X509Certificate } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import tls from "node:tls";
-import { textOf } from "@moldau/config";
+import { decodeFile } from "@moldau/base";
 import { ObjectStoreError } from "../object-store-error";
 
 /** Trusts the CAs of a PEM file in addition to those that Node trusts. */
 export async function trustIncluding(bundlePath: string): Promise<tls.SecureContext> {
   let bundle: string[];
   try {
-    bundle = certificatesIn(textOf(await readFile(bundlePath))).map((pem) => new X509Certificate(pem).toString());
+    bundle = certificatesIn(decodeFile(await readFile(bundlePath))).map((pem) => new X509Certificate(pem).toString());
     if (bundle.length === 0) throw new Error("it contains no PEM certificate");
   } catch (error) {
     throw new ObjectStoreError(

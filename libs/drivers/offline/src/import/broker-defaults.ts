@@ -1,7 +1,7 @@
 // Topics inherit their retention and cleanup policy from `server.properties`, which is not in Kafka's log directories.
 import { readFileSync } from "node:fs";
-import { parseProperties } from "@moldau/base";
-import { ConfigError, loadConfig, textOf } from "@moldau/config";
+import { decodeFile, parseProperties } from "@moldau/base";
+import { ConfigError, loadConfig } from "@moldau/config";
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { OfflineError } from "../errors";
 
@@ -69,7 +69,7 @@ function withoutFile(dynamic: ReadonlyMap<string, string>): BrokerDefaults {
 function readSettings(file: string): Map<string, string> {
   let text: string;
   try {
-    text = textOf(readFileSync(file));
+    text = decodeFile(readFileSync(file));
   } catch (error) {
     throw new OfflineError(`--kafka-config: ${(error as Error).message}; name a broker's server.properties`);
   }

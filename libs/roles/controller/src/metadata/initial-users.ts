@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { ConfigError, textOf } from "@moldau/config";
+import { decodeFile } from "@moldau/base";
+import { ConfigError } from "@moldau/config";
 import { type MetadataRecord, record, ScramMechanismCode } from "@moldau/metadata";
 import { credentialOf, saltPassword, SCRAM_ITERATIONS_MIN } from "@moldau/sasl";
 
@@ -24,7 +25,7 @@ export async function readInitialUsers(folder: string): Promise<MetadataRecord[]
   const records: MetadataRecord[] = [];
   for (const name of names) {
     const path = join(folder, name);
-    const password = textOf(await readFile(path).catch(unreadable(path))).replace(/[\r\n]+$/, "");
+    const password = decodeFile(await readFile(path).catch(unreadable(path))).replace(/[\r\n]+$/, "");
     if (!/^.+$/.test(password)) throw wrong(`${path} must have one line, the password of the user ${name}`);
     records.push(account(name, password, "SCRAM-SHA-256"), account(name, password, "SCRAM-SHA-512"));
   }

@@ -1,8 +1,8 @@
 /** Environment variables. Authentication reads the Java system properties that Kafka's start scripts pass in KAFKA_OPTS. */
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { JAAS_FILE_PROPERTY, systemProperty } from "@moldau/base";
-import { ConfigError, mountedJaasFile, textOf } from "@moldau/config";
+import { decodeFile, JAAS_FILE_PROPERTY, systemProperty } from "@moldau/base";
+import { ConfigError, mountedJaasFile } from "@moldau/config";
 import { type JaasModule, readJaasFile } from "@moldau/sasl";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -21,7 +21,7 @@ export function readLoginFile(variables: Variables): ReadonlyMap<string, readonl
   const named = property || mountedJaasFile(variables);
   if (!named) return new Map();
   try {
-    return readJaasFile(textOf(readFileSync(named.startsWith("file:") ? fileURLToPath(named) : named)));
+    return readJaasFile(decodeFile(readFileSync(named.startsWith("file:") ? fileURLToPath(named) : named)));
   } catch (error) {
     const where = property ? `KAFKA_OPTS: ${named} (${JAAS_FILE_PROPERTY})` : named;
     throw new ConfigError(`${where} cannot be used: ${(error as Error).message}`);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { provideSettings } from "@moldau/base";
+import { decodeFile, provideSettings } from "@moldau/base";
 import { type Read, unusable } from "./read";
 
 /**
@@ -16,7 +16,7 @@ export function readerOf(
   const given = new Map(
     entries.flatMap(([key, value]) => (value === undefined || value === null ? [] : [[key, `${value as string}`]])),
   );
-  const readFile = (path: string) => readFileSync(path, "utf8");
+  const readFile = (path: string) => decodeFile(readFileSync(path));
   const { values, problems } = provideSettings(given, { env, readFile, resolvePath: resolve });
   return (...names) => {
     const name = names.find((each) => values.has(each));

@@ -1,8 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { rootCertificates } from "node:tls";
-import { parseClientFile } from "@moldau/base";
+import { decodeFile, parseClientFile } from "@moldau/base";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
-import { textOf } from "@moldau/config";
 import type { ConsoleSettings, KnownNode } from "@moldau/console-api";
 import { HttpError } from "@moldau/services-kit";
 
@@ -74,7 +73,7 @@ export async function chooseConnection(
 async function readProperties(path: string): Promise<Map<string, string>> {
   if (path === "") return new Map();
   try {
-    return parseClientFile(textOf(await readFile(path)));
+    return parseClientFile(decodeFile(await readFile(path)));
   } catch (error) {
     throw new HttpError(503, `cannot read moldau.console.client.config: ${(error as Error).message}`);
   }

@@ -1,6 +1,13 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { JAAS_FILE_PROPERTY, nearestName, parseProperties, provideSettings, systemProperty } from "@moldau/base";
+import {
+  decodeFile,
+  JAAS_FILE_PROPERTY,
+  nearestName,
+  parseProperties,
+  provideSettings,
+  systemProperty,
+} from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type { DeclaredKeys, ServiceKey, ServiceKeys } from "./declared-keys";
 
@@ -44,7 +51,7 @@ export class Properties {
     }
     for (const [key, value] of Object.entries(flags)) if (value !== undefined) given.set(key, value);
     this.providerKeys = new Map([...given].filter(([key]) => /^config\.providers(?:$|\.)/.test(key)));
-    const readFile = (path: string) => readFileSync(path, "utf8");
+    const readFile = (path: string) => decodeFile(readFileSync(path));
     ({ values: this.values, problems: this.problems } = provideSettings(given, {
       env,
       readFile,
@@ -61,7 +68,7 @@ export class Properties {
       const path = systemProperty(options, JAAS_FILE_PROPERTY);
       if (!path) continue;
       try {
-        return readFileSync(path.startsWith("file:") ? new URL(path) : path, "utf8").replace(/^\uFEFF/, "");
+        return decodeFile(readFileSync(path.startsWith("file:") ? new URL(path) : path));
       } catch (error) {
         throw new Error(`${variable}: cannot read the JAAS file: ${(error as Error).message}`);
       }

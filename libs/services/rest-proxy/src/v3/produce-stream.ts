@@ -1,8 +1,8 @@
 // A request with any number of records, and a response with one line for each, in order. Reading pauses while too many
 // records are waiting for the cluster, or too many lines for the caller; TCP then slows the caller down.
 import type { ServerResponse } from "node:http";
-import { TextDecoder } from "node:util";
-import { encodingOf, HttpError } from "@moldau/services-kit";
+import { type Decoder, decoderOf } from "@moldau/base";
+import { HttpError } from "@moldau/services-kit";
 import type { RequestContext } from "../api/operation";
 import { ObjectSplitter } from "../records/object-splitter";
 import type { Outcome } from "./record";
@@ -54,10 +54,10 @@ export async function produceStream(
 
 async function* recordsOf({ request, memory, limits, caller }: Stream): AsyncGenerator<string> {
   const splitter = new ObjectSplitter(limits.requestBytesMax);
-  let decoder: TextDecoder | undefined;
+  let decoder: Decoder | undefined;
   for await (const chunk of request.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     await caller.confirm();
-    decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true });
+    decoder ??= decoderOf(chunk);
     memory.release(splitter.pending);
     yield* splitter.push(decoder.decode(chunk, { stream: true }));
     memory.take(splitter.pending);

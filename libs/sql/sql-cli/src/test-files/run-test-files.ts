@@ -1,9 +1,7 @@
-import { createReadStream } from "node:fs";
-import { readdir, stat } from "node:fs/promises";
+import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { setImmediate } from "node:timers/promises";
-import { asUtf8 } from "@moldau/admin-kit";
+import { decodeFile } from "@moldau/base";
 import type { FunctionRegistry } from "@moldau/sql";
 import { runQueryCase } from "./query-case";
 import { readTestFile, type TestCase } from "./test-file";
@@ -37,9 +35,7 @@ export async function runTestFiles(
   };
   for (const path of paths) {
     for (const file of (await attempt(path, () => filesAt(path))) ?? []) {
-      for (const testCase of (await attempt(file, async () =>
-        readTestFile(await text(asUtf8(createReadStream(file)))),
-      )) ?? []) {
+      for (const testCase of (await attempt(file, async () => readTestFile(decodeFile(await readFile(file))))) ?? []) {
         await attempt(`${file}: ${testCase.name}`, async () => {
           await (options.runCase?.(testCase) ?? runQueryCase(testCase.body, options));
           totals.passed++;
