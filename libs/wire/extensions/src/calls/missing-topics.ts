@@ -6,7 +6,7 @@ interface MemberStatus {
 }
 
 /** An element of a CreateTopics response. */
-export interface TopicCreationResult {
+interface TopicCreationResult {
   readonly name?: string;
   readonly errorCode?: number;
   readonly errorMessage?: string | null;
