@@ -17,9 +17,9 @@ it("upgrades from the last release by default", () => {
   expect(parse()).toMatchObject({ upgradeFrom: undefined });
 });
 
-it("has transactions in a full upgrade, and elsewhere on request", () => {
+it("has transactions in an upgrade, and elsewhere on request", () => {
   const runs = [["--upgrade"], ["--txn"], ["--upgrade", "--no-txn"], ["--upgrade", "--brief"], []];
-  expect(runs.map((args) => parse(...args)!.transactions)).toEqual([true, true, false, false, false]);
+  expect(runs.map((args) => parse(...args)!.transactions)).toEqual([true, true, false, true, false]);
 });
 
 it("accepts --apache-kafka only with --streams", () => {

@@ -81,7 +81,7 @@ clients in other processes use it, and checks the recorded history of these clie
                        the latency of well-behaved clients and the memory of each process
   --seed S             seed of the schedule (default: from the time; it is printed)
   --rate N             operations a second of all clients together (default 100)
-  --txn                also run transactional producers and read_committed consumers (librdkafka); a full upgrade does
+  --txn                also run transactional producers and read_committed consumers (librdkafka); an upgrade does
                        unless --no-txn
   --share              also run a share group, whose jobs succeed, fail and become dead letters
   --durability MODE    os (default; one storage node at a time loses power) or fsync (several or all may lose it at once)
@@ -142,7 +142,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
       ? { faults: [], hostile: true }
       : { faults: parseFaults(values.faults), hostile: false }),
     seed: values.seed === undefined ? Math.floor(nowMs / 1000) % 1_000_000 : whole("--seed", values.seed, 0),
-    transactions: values.txn ?? (values.upgrade && !values.brief),
+    transactions: values.txn ?? values.upgrade,
     share: values.share,
     durability: oneOf("--durability", values.durability, ["os", "fsync"] as const),
     keep: values.keep,

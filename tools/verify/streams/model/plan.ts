@@ -224,16 +224,13 @@ export function drawPlan(seed: number, profile?: string): Plan {
   throw new Error(`no plan has all of: ${profile}`);
 }
 
-/** A plan whose only events are a rolling upgrade. It has nothing that the previous release is known to compute wrongly. */
+/** A plan whose only events are a rolling upgrade. */
 export function drawUpgrade(seed: number): Plan {
-  for (let index = 0; ; index++) {
-    const plan = drawPlan(seed * SERIES_LENGTH + index);
-    if (/"(composed|future|live)"|"(sliding|session)","emit":"suppressed"/.test(JSON.stringify(plan))) continue;
-    return {
-      ...plan,
-      events: Array.from({ length: plan.instances }, (_, at) => ({ kind: "upgrade", chunk: at + 2, seed })),
-    };
-  }
+  const plan = drawPlan(seed);
+  return {
+    ...plan,
+    events: Array.from({ length: plan.instances }, (_, at) => ({ kind: "upgrade", chunk: at + 2, seed })),
+  };
 }
 
 function drawAny(seed: number): Plan {
