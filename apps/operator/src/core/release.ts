@@ -72,17 +72,10 @@ export interface OperatorSettings extends Release {
   /** The grant of each namespace that `namespaceSelector` selects. */
   readonly selected?: Omit<Grant, "prefixes">;
   readonly watchSecrets?: boolean;
-  /** Whether the operator may watch objects. Earlier charts give it no such permission, and do not set this. */
-  readonly mayWatch?: boolean;
-  /** The controllers read a key from the ConfigMap of the topology, which the operator may patch. Earlier charts do not set this. */
+  /** The controllers read a key from the ConfigMap of the topology, which the operator may patch. */
   readonly guardsCreation?: boolean;
   /** Principals, such as User:admin. */
   readonly superUsers: readonly string[];
-}
-
-export interface RolloutSettings extends Release {
-  /** Whether the Job also waits for volumes to grow. Earlier charts give it no permission for claims, and do not set this. */
-  readonly awaitsVolumes?: boolean;
 }
 
 export interface RoleConfiguration {
@@ -94,10 +87,9 @@ export interface RoleConfiguration {
 }
 
 export interface UpgradeSettings extends Release {
-  /** Each step has its own Job. Earlier charts have one Job for all steps, and do not set this. */
-  readonly step?: "start" | "await-drain" | "release-claims";
+  /** Each step has its own Job. */
+  readonly step: "start" | "await-drain" | "release-claims";
   readonly configurations: readonly RoleConfiguration[];
-  readonly hasOperator: boolean;
   /** The number of brokers that Helm has found. It is used if the installed chart has not stored its topology. */
   readonly installedBrokers?: number;
 }

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { bytesOf, type Claim, type StatefulSet } from "../core/objects";
-import type { RolloutSettings } from "../core/release";
+import type { Release } from "../core/release";
 import { growthError, isTooSmall } from "../core/volumes";
 import { ApiError, coreKind, KubernetesApi, STATEFUL_SET } from "../kubernetes/api";
 
@@ -11,7 +11,7 @@ const POLL_MS = 2_000;
  * itself does not wait for a StatefulSet with the strategy OnDelete, or for the volumes that the operator grows.
  */
 export async function awaitRollout(
-  { sets, namespace, awaitsVolumes }: RolloutSettings,
+  { sets, namespace }: Release,
   env: NodeJS.ProcessEnv,
   say: (line: string) => void,
 ): Promise<void> {
@@ -31,7 +31,7 @@ export async function awaitRollout(
     }
   }
   for (const { name, role, size } of sets) {
-    if (size === undefined || !awaitsVolumes) continue;
+    if (size === undefined) continue;
     const set = await api.get<StatefulSet>({ ...STATEFUL_SET, metadata: { name, namespace } });
     for (let ordinal = 0; ordinal < (set?.spec.replicas ?? 0); ordinal++) {
       const reference = {

@@ -3,7 +3,7 @@
 //   await-drain      waits until those brokers are empty
 //   release-claims   deletes the StatefulSets whose volume size changes, so that Helm can recreate them
 // Helm leaves a Job running when it gives up. The steps that change something therefore run in Jobs with a short deadline, and
-// the step that can take hours only reads. Without `settings.step`, all steps run.
+// the step that can take hours only reads.
 import { existsSync, readFileSync } from "node:fs";
 import { setTimeout as delay } from "node:timers/promises";
 import { bytesOf, isTerminating, type StatefulSet } from "../core/objects";
@@ -25,18 +25,16 @@ export async function prepareUpgrade(
   const installed: Partial<Topology> = existsSync(INSTALLED_FILE)
     ? (JSON.parse(readFileSync(INSTALLED_FILE, "utf8")) as Topology)
     : { brokers: settings.installedBrokers };
-  const includes = (step: UpgradeSettings["step"]) => (settings.step ?? step) === step;
   const drain = { release: settings, installed: installed.brokers ?? 0, say };
-  if (includes("start")) {
+  if (settings.step === "start") {
     const problems = forbiddenChanges(installed, settings);
     for (const configuration of settings.configurations) problems.push(...(await configurationProblems(configuration)));
     if (problems.length > 0) throw new Error([...problems, "Nothing was changed."].join("\n"));
     say("The configuration is valid.");
     await startDrain(drain);
   }
-  if (includes("await-drain")) await awaitDrain(drain);
-  if (includes("release-claims") && settings.hasOperator)
-    await releaseClaimTemplates(new KubernetesApi(env), settings, say);
+  if (settings.step === "await-drain") await awaitDrain(drain);
+  if (settings.step === "release-claims") await releaseClaimTemplates(new KubernetesApi(env), settings, say);
 }
 
 /**

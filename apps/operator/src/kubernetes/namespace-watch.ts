@@ -40,12 +40,10 @@ export class NamespaceWatch {
 
   constructor(private readonly options: NamespaceWatchOptions) {
     const { api, namespace, servedKinds, onChange } = options;
-    const { mayWatch } = options.settings;
     this.kinds = CUSTOM_KINDS.map(({ kind }) => ({
       kind,
       watched: new Watched<CustomResource>({
         api,
-        mayWatch,
         // Strimzi can replace a definition by one with other versions.
         async collection() {
           const served = (await servedKinds()).find((each) => each.kind === kind);
@@ -62,7 +60,6 @@ export class NamespaceWatch {
     if (!options.watchesSecrets) return;
     this.secretVersions = new Watched({
       api,
-      mayWatch,
       collection: () => ({ ...coreKind("Secret"), namespace, isMetadataOnly: true }),
       // Annotations can repeat the data of a Secret.
       trim: (secret) => ({ ...secret, metadata: { ...secret.metadata, annotations: undefined, labels: undefined } }),

@@ -30,7 +30,6 @@ it("continues an ended watch, fails while it cannot list, and then reports what 
   }
   const watched = new Watched<KubeObject>({
     api: { snapshot, watch } as WatchOptions<KubeObject>["api"],
-    mayWatch: true,
     collection: () => ({ apiVersion: "v1", kind: "Pod" }),
     onChange: ({ before, after }) => changes.push(after ? `+${after.metadata.name}` : `-${before!.metadata.name}`),
   });

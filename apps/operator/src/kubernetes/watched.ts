@@ -1,6 +1,6 @@
 /**
  * An in-memory copy of a Kubernetes collection, like an informer of client-go: it lists the objects, and then watches them.
- * Without the permission to watch, it repeats the list. Its states are:
+ * Its states are:
  *   listing -> watching   the list is complete
  *   watching -> watching  the server has ended the watch, which continues from the last version
  *   watching -> listing   the version is too old, or the connection has failed
@@ -12,14 +12,11 @@ import type { KubeObject } from "../core/objects";
 import type { Collection, KubernetesApi } from "./api";
 
 const BACKOFF = { firstMs: 500, maxMs: 30_000 };
-/** The interval of lists without the permission to watch. */
-const POLL_MS = 5_000;
 /** A watch that the server ends at once is not reopened sooner than this. */
 const WATCH_MS_MIN = 1_000;
 
 export interface WatchOptions<T> {
   readonly api: Pick<KubernetesApi, "snapshot" | "watch">;
-  readonly mayWatch: boolean | undefined;
   /** Called before each list. */
   readonly collection: () => Collection | Promise<Collection>;
   /** Reduces an object to what is kept. */
@@ -54,7 +51,7 @@ export class Watched<T extends KubeObject> {
       try {
         const listed = await listing;
         let { version } = listed;
-        while (this.options.mayWatch && !signal.aborted) {
+        while (!signal.aborted) {
           const pause = delay(WATCH_MS_MIN, undefined, { ref: false });
           for await (const { type, object } of this.options.api.watch<T>(listed.collection, version, signal)) {
             version = object.metadata.resourceVersion;
@@ -63,7 +60,6 @@ export class Watched<T extends KubeObject> {
           }
           await pause;
         }
-        await delay(POLL_MS, undefined, { ref: false });
       } catch {
         await delay(timerMs(backoffMs(BACKOFF, failures++, Math.random())));
       }

@@ -15,11 +15,10 @@ type Lister = <T extends KubeObject>(kind: Kind) => Promise<T[]>;
 
 export function lifecycleLoops(context: Context): Loop[] {
   const { api, settings, monitor } = context;
-  const { namespace, mayWatch } = settings;
+  const { namespace } = settings;
   const copies = new Map<string, Watched<KubeObject>>();
   const listFromWatches = (async (kind: Kind) => {
-    if (!copies.has(kind.kind))
-      copies.set(kind.kind, new Watched({ api, mayWatch, collection: () => ({ ...kind, namespace }) }));
+    if (!copies.has(kind.kind)) copies.set(kind.kind, new Watched({ api, collection: () => ({ ...kind, namespace }) }));
     return [...(await copies.get(kind.kind)!.in(namespace)).values()];
   }) as Lister;
   /** The time at which each change that Kubernetes has rejected may be retried. */

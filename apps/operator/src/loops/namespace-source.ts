@@ -13,7 +13,7 @@ type Source = (name: string) => Promise<{ object: KubeObject | undefined; watch:
 
 /** @param onChange is called with the name of a namespace that has changed, or whose resources have */
 export function namespaceSource({ api, settings }: Context, onChange: (namespace: string) => void): Source {
-  const { namespaceSelector, mayWatch, formerNamespaces = [] } = settings;
+  const { namespaceSelector, formerNamespaces = [] } = settings;
   const listed = Object.keys(settings.namespaces);
 
   function allNamespaces(): Source {
@@ -25,14 +25,10 @@ export function namespaceSource({ api, settings }: Context, onChange: (namespace
   /** Deleting a namespace deletes the operator's Role, but does not end an open watch. A namespace with a new uid therefore gets a new watch. */
   function listedNamespaces(): Source {
     const servedKinds = kindFinder(api);
-    const watchedNames = mayWatch ? [...listed, ...formerNamespaces] : [];
-    const objects = new Map(watchedNames.map((name) => [name, namespaceObjects(name)]));
+    const objects = new Map([...listed, ...formerNamespaces].map((name) => [name, namespaceObjects(name)]));
     const watches = new Map<string, { uid: string; watch: NamespaceWatch }>();
     return async (name) => {
-      const copy = objects.get(name);
-      const object = copy
-        ? (await copy.in()).get(name)
-        : await api.get({ ...coreKind("Namespace"), metadata: { name } });
+      const object = (await objects.get(name)!.in()).get(name);
       const uid = object && !isTerminating(object) ? object.metadata.uid : undefined;
       if (watches.get(name)?.uid !== uid) {
         watches.get(name)?.watch.stop();
@@ -46,7 +42,6 @@ export function namespaceSource({ api, settings }: Context, onChange: (namespace
   function namespaceObjects(name: string | undefined): Watched<KubeObject> {
     return new Watched({
       api,
-      mayWatch,
       collection: () => ({ ...coreKind("Namespace"), name }),
       onChange({ before, after }) {
         const object = (after ?? before)!;

@@ -22,7 +22,7 @@ interface Team extends PassMemory {
 
 export function namespaceLoops(context: Context): Loop[] {
   const { settings, monitor } = context;
-  const { namespaceSelector, mayWatch, formerNamespaces = [] } = settings;
+  const { namespaceSelector, formerNamespaces = [] } = settings;
   const listed = Object.keys(settings.namespaces);
   if (!namespaceSelector && listed.length + formerNamespaces.length === 0) return [];
 
@@ -44,8 +44,8 @@ export function namespaceLoops(context: Context): Loop[] {
         const { object, watch } = await source(namespace);
         const standing = standingOf(namespace, object, settings);
         const problems = await resourcePass(context, { namespace, standing, watch, memory: team });
-        // Without watches, only a further pass notices that the namespace is served again.
-        const needsNoFurtherPass = standing.state !== "served" && problems.length === 0 && mayWatch;
+        // A watch wakes the namespace when it is served again.
+        const needsNoFurtherPass = standing.state !== "served" && problems.length === 0;
         pauseMs = needsNoFurtherPass ? NEVER : 1000 * settings.resyncSeconds;
         if (needsNoFurtherPass) watch?.forget(namespace);
         if (standing.state === "deleted") monitor.resources.delete(namespace);

@@ -1,4 +1,4 @@
-{{/* "true" or empty: whether the controllers are kept from creating a second cluster. Images before 0.7 would reject the key. */}}
+{{/* "true" or empty: whether the controllers are kept from creating a second cluster. */}}
 {{- define "moldau.guardsCreation" -}}
 {{- $key := "moldau.controller.auto.create.cluster" }}
 {{- $isConfigured := or (hasKey (.Values.config | default dict) $key) (hasKey (.Values.controller.config | default dict) $key) }}
@@ -9,7 +9,7 @@
 {{- $image := print $.Values.image.repository ":" ($.Values.image.tag | default $.Chart.AppVersion) }}
 {{- $wouldRestart = and (eq $installed.image $image) (not (contains "MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER" (toJson $installed.env))) }}
 {{- end }}
-{{- if not (or $isConfigured $wouldRestart (regexMatch "^v?0\\.[1-6]($|[.@-])" .Values.image.tag)) }}true{{ end }}
+{{- if not (or $isConfigured $wouldRestart) }}true{{ end }}
 {{- end }}
 
 {{/* The variables that the chart sets, from (list $ ROLE VALUES-OF-THE-ROLE). */}}

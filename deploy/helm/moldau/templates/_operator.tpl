@@ -8,11 +8,6 @@
 {{- toYaml $own }}
 {{- end }}
 
-{{/* "true" or empty: whether the operator has probes and metrics. Values may still name the image of release 0.5. */}}
-{{- define "moldau.operatorHasPort" -}}
-{{- if and (.Values.operator).enabled (not (regexMatch "^v?0\\.5($|[.@-])" .Values.image.tag)) }}true{{ end }}
-{{- end }}
-
 {{/* A service account with its permissions and its route to the API, from (list $ COMPONENT RULES ANNOTATIONS). */}}
 {{- define "moldau.apiAccess" -}}
 {{- $ := first . }}
@@ -80,19 +75,14 @@ spec:
   containers:
     - name: {{ $component }}
       {{- include "moldau.container" (list $ $operator) | nindent 6 }}
-      {{- if $operator.enabled }}
       command: [node]
-      {{- else }}
-      {{- /* Values that name the image of an earlier release keep working. */}}
-      command: [node, --eval, "fs.existsSync(process.argv[1]) ? require(process.argv[1]) : console.warn('This image cannot check upgrades.')"]
-      {{- end }}
       args: [{{ $program }}, {{ $command }}]
       env:
         - { name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
         - { name: POD_UID, valueFrom: { fieldRef: { fieldPath: metadata.uid } } }
         {{- /* Kubernetes would expand $(NAME). */}}
         - { name: RELEASE, value: {{ last . | replace "$" "\\u0024" | quote }} }
-      {{- if and $extras (include "moldau.operatorHasPort" $) }}
+      {{- if and $extras $operator.enabled }}
       ports: [{ name: admin, containerPort: {{ include "moldau.port" "admin" }} }]
       startupProbe: { httpGet: { path: /livez, port: admin }, periodSeconds: 2, timeoutSeconds: 5, failureThreshold: 150 }
       livenessProbe: { httpGet: { path: /livez, port: admin }, periodSeconds: 10, timeoutSeconds: 10, failureThreshold: 6 }

@@ -37,7 +37,7 @@
 {{- $configurations = append $configurations (dict "set" $name "role" $role "properties" (include "moldau.properties" .) "env" $env) }}
 {{- end }}
 {{- end }}
-{{- $own := dict "configurations" $configurations "hasOperator" (not (empty (.Values.operator).enabled)) }}
+{{- $own := dict "configurations" $configurations }}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-broker") }}{{ $_ := set $own "installedBrokers" .spec.replicas }}{{ end }}
 {{- merge (include "moldau.release" . | fromJson) $own | toJson }}
 {{- end }}
@@ -48,6 +48,7 @@
 {{- with $values.namespaceSelector }}{{ $own = merge $own (dict "namespaceSelector" . "selected" ($values.selected | default dict)) }}{{ end }}
 {{- $_ := set $own "namespaces" (include "moldau.grants" . | fromJson) }}
 {{- $_ := set $own "formerNamespaces" (include "moldau.formerNamespaces" . | fromJsonArray) }}
+{{- /* Without this, the image of 0.7 polls instead of watching. */}}
 {{- $_ := set $own "mayWatch" true }}
 {{- if include "moldau.guardsCreation" . }}{{ $_ := set $own "guardsCreation" true }}{{ end }}
 {{- $_ := set $own "certificates" dict }}

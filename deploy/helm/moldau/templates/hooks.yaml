@@ -6,8 +6,8 @@ kind: ConfigMap
 metadata: {{- include "moldau.metadata" (list $ "topology") | nindent 2 }}
 data:
   topology.json: {{ include "moldau.topology" . | quote }}
-  {{- /* The operator sets this key itself. Without it, only a tag that is a version shows that the image knows the setting. */}}
-  {{- if and (not $hasOperator) (include "moldau.guardsCreation" .) (regexMatch "^($|v?[0-9]+\\.[0-9]+($|[.@-]))" .Values.image.tag) }}
+  {{- /* The operator sets this key itself. */}}
+  {{- if and (not $hasOperator) (include "moldau.guardsCreation" .) }}
   {{- $wasSet := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-topology") | dig "data" "auto-create-cluster" "" }}
   {{- if or $wasSet (lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") | dig "status" "readyReplicas" 0) }}
   auto-create-cluster: "false"
@@ -45,9 +45,9 @@ deadline, and a Job that waits changes nothing. An upgrade omits the Jobs that `
 {{- $settings := include "moldau.upgradeSettings" . | fromJson }}
 {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-topology") | dig "data" "topology.json" "{}" | fromJson }}
 {{- $mayDrain := or (not $canLookUp) (gt (max $installed.brokers $settings.installedBrokers) (int64 .Values.broker.replicas)) }}
-{{- /* The image of release 0.5 ignores `step`, and takes all steps that these settings allow. */}}
-{{- $rest := omit $settings "configurations" "hasOperator" | merge (dict "configurations" list) }}
-{{- $jobs := list (dict "name" "prepare-upgrade" "inUpgrade" true "seconds" $short "settings" (set (omit $settings "hasOperator") "step" "start")) }}
+{{- /* Only the first step validates the configurations. The image of 0.7 reads `hasOperator` and `awaitsVolumes`. */}}
+{{- $rest := omit $settings "configurations" | merge (dict "configurations" list) }}
+{{- $jobs := list (dict "name" "prepare-upgrade" "inUpgrade" true "seconds" $short "settings" (set (deepCopy $settings) "step" "start")) }}
 {{- $jobs = append $jobs (dict "name" "await-drain" "inUpgrade" $mayDrain "seconds" $long "settings" (merge (dict "step" "await-drain") $rest)) }}
 {{- if $hasOperator }}
 {{- $jobs = append $jobs (dict "name" "release-claims" "inUpgrade" (not $canLookUp) "seconds" $short "settings" (merge (dict "step" "release-claims" "hasOperator" true) $rest)) }}

@@ -107,7 +107,7 @@ spec:
   egress: {{- toYaml $.Values.tieredStorage.egress | nindent 4 }}
 {{- end }}
 {{- end }}
-{{- if include "moldau.operatorHasPort" . }}
+{{- if (.Values.operator).enabled }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

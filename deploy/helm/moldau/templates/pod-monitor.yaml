@@ -30,7 +30,7 @@ spec:
         - { targetLabel: kubernetes_pod_name, sourceLabels: [__meta_kubernetes_pod_name] }
         - { targetLabel: node_name, sourceLabels: [__meta_kubernetes_pod_node_name] }
         - { targetLabel: node_ip, sourceLabels: [__meta_kubernetes_pod_host_ip] }
-{{- if include "moldau.operatorHasPort" . }}
+{{- if (.Values.operator).enabled }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

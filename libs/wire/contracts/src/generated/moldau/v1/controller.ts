@@ -43,19 +43,13 @@ export interface RegisterNodeRequest {
   hasCopiedDirs?:
     | boolean
     | undefined;
-  /** The highest level of share.version that the node supports; see `REGISTERED_LEVELS` in libs/cores/metadata. */
-  shareVersion?:
-    | number
-    | undefined;
-  /** The same for moldau.mirror.version. */
-  mirrorVersion?:
-    | number
-    | undefined;
-  /** The same for moldau.tenant.version. */
+  /** The highest feature levels that the node supports; see `REGISTERED_LEVELS` in libs/cores/metadata. */
+  shareVersion?: number | undefined;
+  mirrorVersion?: number | undefined;
   tenantVersion?:
     | number
     | undefined;
-  /** The same for moldau.queue.version. */
+  /** A node that omits it is too old, and is rejected. */
   queueVersion?:
     | number
     | undefined;

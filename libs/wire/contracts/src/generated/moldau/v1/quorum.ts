@@ -34,7 +34,7 @@ export interface VoterStatus {
   waiting?: WaitingBrokers | undefined;
 }
 
-/** See history.ts in libs/cores/raft. Releases before 0.7 do not send it. */
+/** See history.ts in libs/cores/raft. A controller that omits it is too old, and its messages are dropped. */
 export interface LogIdentity {
   hasData: boolean;
   historyId: string;
