@@ -14,7 +14,7 @@ export function portOf(url: URL): number {
   return Number(url.port) || (url.protocol === "https:" ? 443 : 80);
 }
 
-export function isLoopback(host: string): boolean {
+function isLoopback(host: string): boolean {
   return host === "localhost" || isInSubnet(host, "127.0.0.0/8") || isInSubnet(host, "::1");
 }
 
