@@ -222,6 +222,15 @@ it("computes a view of release 0.5 again with the current texts, once it is in t
   expect(fixture.warnings.filter((text) => text.includes("BIN_TAGS is computed again"))).toHaveLength(1);
 });
 
+it("rejects the request of a server that reads columns with other types", async () => {
+  const { sql } = await open("plain", ["mails"]);
+  const body = { sql: "SELECT * FROM mails;", partition: 0, plainMeanings: ["citext"] };
+  expect(await sql.request("POST /internal/table-rows", body)).toMatchObject({
+    status: 400,
+    text: expect.stringContaining("needs a cast of its citext columns"),
+  });
+});
+
 it("returns no rows of an ordinary view whose first build a restart has interrupted", async () => {
   const { sql, start } = await open("first", []);
   const properties = "kafka_topic='clicks', partitions=1, format='JSON'";
