@@ -7,7 +7,7 @@ import { loadTools } from "../load";
 import type { Tree } from "../releases";
 import type { Site } from "./site";
 
-/** The manual asks for a role with REPLICATION that owns its tables. */
+/** The manual asks for a role with REPLICATION that owns its tables. The release's `startPostgres` creates it. */
 export const OWNER = { user: "app", password: "wQ4-generated-Lm8" };
 
 /** Databases log no rows for other migrations, and the time of a connector's repair would decide the events. */
@@ -93,18 +93,13 @@ export class Databases {
   }
 
   private serverOf(site: Site): Promise<Schema.Dialect> {
-    const start = async () => {
-      const server = await this.tools.startPostgres();
-      await server.query("shop", `CREATE ROLE ${OWNER.user} LOGIN REPLICATION`);
-      return server;
-    };
-    if (!this.servers.has(site)) this.servers.set(site, start());
+    if (!this.servers.has(site)) this.servers.set(site, this.tools.startPostgres());
     return this.servers.get(site)!;
   }
 
   private async create(site: Site, name: string): Promise<Database> {
     const server = await this.serverOf(site);
-    await server.query("shop", `CREATE DATABASE ${name} OWNER ${OWNER.user}`);
+    await server.administer(`CREATE DATABASE ${name} OWNER ${OWNER.user}`);
     const port = Number(server.sourceConfig["database.port"]);
     const client = new Client({ ...OWNER, host: "127.0.0.1", port, database: name });
     this.clients.push(client);
