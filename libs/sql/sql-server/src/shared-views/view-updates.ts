@@ -9,7 +9,7 @@ import { replaceQueryOfView } from "../statements/run-command";
 /** A query is planned only once for this purpose. Pausing or resuming it gives the state a new object. */
 const checked = new WeakSet<StoredQuery>();
 
-/** On the leader: computes each shared view again whose results can differ from those of a new view. */
+/** The queries that need no further check. Pausing or resuming a query gives the state a new object, which is checked again. */
 export async function updateSharedViews(node: SqlNode): Promise<void> {
   const { store, functions, clients, settings } = node;
   for (const query of [...store.state.queries.values()]) {
