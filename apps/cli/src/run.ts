@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { CliError, describeError, isCliError, type Terminal } from "@moldau/admin-kit";
-import { compatibilityProblem } from "@moldau/base";
+import { removedVariableProblem } from "@moldau/base";
 import { isKafkaTool, runKafkaTool } from "@moldau/kafka-tools";
 import { runComplete } from "./complete/run-complete";
 import { createProgram } from "./program";
@@ -18,7 +18,7 @@ export async function run(args: readonly string[], terminal: Terminal): Promise<
       await runComplete(program, args.slice(args[1] === "--" ? 2 : 1), terminal);
       return 0;
     }
-    const problem = compatibilityProblem(terminal.env);
+    const problem = removedVariableProblem(terminal.env);
     if (problem) throw new CliError(problem, 2);
     await program.parseAsync(args.length === 0 ? ["--help"] : keepingOwnVersion(program, args), { from: "user" });
     return session.exitCode;

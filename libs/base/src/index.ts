@@ -9,7 +9,7 @@ export * from "./fake-timers";
 export * from "./fields";
 export * from "./client-file";
 export * from "./compare-text";
-export * from "./compatibility";
+export * from "./removed-variable";
 export * from "./config-providers";
 export * from "./file-range";
 export * from "./lent";

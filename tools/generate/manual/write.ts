@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { definitionFiles, resourceSchema } from "@moldau/apply";
 import { apiTable } from "./apis";
 import { configurationPage, keysWithoutEffectPage } from "./configuration";
-import { conflictingDefaultsTable } from "./conflicting-defaults";
 import { withKeys } from "./connector-keys";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
@@ -47,7 +46,6 @@ async function main(check: boolean): Promise<void> {
     "problems.md": problemsPage(),
     "../operations/monitoring.md": withSection("../operations/monitoring.md", "checks", checksTable()),
     "../operations/troubleshooting.md": withSection("../operations/troubleshooting.md", "alerts", alertEntries()),
-    "../how-to/upgrade.md": withSection("../how-to/upgrade.md", "defaults", conflictingDefaultsTable()),
     "../sql/functions.md": sqlFunctionsPage(),
     ...Object.fromEntries(serviceKeyTables().map(([page, keys]) => [page, withSection(page, "keys", keys)])),
     ...Object.fromEntries(

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { type CheckedKey, compatibilityProblem, InvariantError, nearestName } from "@moldau/base";
+import { type CheckedKey, InvariantError, nearestName, removedVariableProblem } from "@moldau/base";
 import { ConfigError } from "./config-error";
 import {
   type AnyNodeKey,
@@ -91,7 +91,7 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const file = sources.file ?? mounted;
   if (file !== undefined) readFile(file, given, found);
   const hasListeners = given.has("listeners") || sources.overrides?.has("listeners") === true;
-  checkCompatibility(env);
+  rejectRemovedVariable(env);
   const variables = settingsOfEnvironment(env, mounted !== undefined);
   const { settings, notes, newClusterId } = shell ? settingsOfShell(variables, { ...shell, hasListeners }) : variables;
   found.notes.push(...notes);
@@ -165,7 +165,7 @@ export function loadTelemetryConfig(
   keys: Readonly<Record<string, string>>,
   env: Environment,
 ): { config: Config; warnings: string[] } {
-  checkCompatibility(env);
+  rejectRemovedVariable(env);
   const { settings, notes } = otelFallbacks(env, (key) => key in keys);
   const found: Findings = { problems: [], mistakes: notes, notes };
   const given = [
@@ -177,8 +177,8 @@ export function loadTelemetryConfig(
   return { config: configOf(new Map(given.map(({ key, value }) => [key, withHome(key, value)]))), warnings: notes };
 }
 
-function checkCompatibility(env: Environment): void {
-  const problem = compatibilityProblem(env);
+function rejectRemovedVariable(env: Environment): void {
+  const problem = removedVariableProblem(env);
   if (problem) throw new ConfigError(problem);
 }
 

@@ -1,7 +1,7 @@
 // Validates options, which may come from plain JavaScript, and fills in the defaults.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { topicNameProblem } from "@moldau/base";
+import { removedVariableProblem, topicNameProblem } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type {
   CutSource,
@@ -146,6 +146,8 @@ export function readTopologyOptions(given: TopologyOptions): TopologyOptions {
 }
 
 function completeTopologyOptions(options: TopologyOptions): TopologyOptions {
+  const problem = removedVariableProblem(process.env);
+  if (problem) throw invalid(problem);
   if (options.streamTime === "java" && options.closeWindowsAfterIdleMs !== undefined)
     throw invalid('closeWindowsAfterIdleMs needs watermarks, so it cannot be used with streamTime "java"');
   // A task in lockstep must read each input up to a given offset, so it must not wait for other inputs. The value -1 turns
