@@ -1,9 +1,10 @@
 // Writes the folder dist: the bundled programs and libraries that make the repository's root an npm package.
-import { build, type BuildOptions, type Metafile, type Plugin } from "esbuild";
+import { build, type BuildOptions, type Metafile } from "esbuild";
 import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import consoleBundles from "../workspace/console-bundles.json";
-import { folders as lateFolders, threads } from "../workspace/late-bundles.json";
+import { threads } from "../workspace/late-bundles.json";
+import { bundleInChunks, compact } from "./chunks";
 import {
   type Bundled,
   bundled,
@@ -16,11 +17,9 @@ import {
   peerLoader,
   programs,
   root,
-  shared,
-  type SharedPackages,
 } from "./contents";
 import { bundleDeclarations } from "./declarations";
-import { embeddedModules, embeddedSources as embedded, type Embedding } from "./embedding";
+import { embeddedModules } from "./embedding";
 import { billOfMaterials, bundledFolders, licences } from "./third-party";
 
 const installed = join(root, "node_modules");
@@ -34,94 +33,42 @@ const common = {
   absWorkingDir: root,
   bundle: true,
   platform: "node",
-  target: "node26",
-  format: "cjs",
   metafile: true,
-  legalComments: "none",
   logLevel: "warning",
-  // A third of the size. Names stay, so that stack traces and error messages can be read.
-  minifyWhitespace: true,
-  minifySyntax: true,
-  lineLimit: 200,
 } satisfies BuildOptions;
 
-/** Leaves a file of this repository out of the bundles, which find it at `path`. */
-function keptApart(filter: RegExp, path: string): Plugin {
-  return { name: path, setup: (build) => build.onResolve({ filter }, () => ({ path, external: true })) };
+/** For sources of this repository. Third-party modules stay outside. */
+const ownCode = {
+  ...common,
+  target: compact.target,
+  conditions: ["@moldau/source"],
+  external: [...dependencies, ...bundled.flatMap(({ modules }) => modules)],
+  plugins: [
+    {
+      name: "peer-loader",
+      setup: (build) =>
+        build.onResolve({ filter: /opentelemetry-peer\.cjs$/ }, () => ({ path: `../${peerLoader}`, external: true })),
+    },
+  ],
+} satisfies BuildOptions;
+
+function bundleSources(): Promise<Metafile> {
+  const sources = [
+    ...programs.map((name) => [`${name}.cjs`, `apps/${name}/src/main.ts`] as const),
+    ...Object.entries(threads).map(([name, { source }]) => [`${name}.cjs`, source] as const),
+    ...Object.entries(libraries).map(([name, source]) => [`${name}.js`, source] as const),
+  ];
+  return bundleInChunks(Object.fromEntries(sources), { ...ownCode, outdir: draft });
 }
 
-/** The serializers are loaded late too, but their bundle is that of the library. */
-const late = (Object.keys(lateFolders) as (keyof typeof lateFolders)[]).filter((name) => name !== "serdes");
-
-/** All bundles use one copy of the client, which would otherwise be a third of the package. */
-const sharedClient = keptApart(/^@moldau\/client$/, "./client.js");
-const sharedSerdes = keptApart(/^@moldau\/serdes$/, "./serdes.js");
-const sharedTestkit = keptApart(/^@moldau\/testkit$/, "./testkit.js");
-
-/** Programs import the SQL language only for a restore, so they share one copy and do not parse it at each start. */
-const lateSql: Plugin = {
-  name: "sql-language",
-  setup: (build) =>
-    build.onResolve({ filter: /^@moldau\/sql$/ }, ({ kind }) =>
-      kind === "import-statement" ? undefined : { path: "./sql-language.cjs", external: true },
-    ),
-};
-
-type Sources = Readonly<Record<string, string>>;
-type SourceOptions = { apart?: string[]; footer?: string } & Partial<Embedding>;
-
-function pluginsOf(group: SharedPackages | undefined): Plugin[] {
-  const names = group?.folders.map((folder) => basename(folder)) ?? [];
-  return names.map((name) => keptApart(new RegExp(`^@moldau/${name}$`), `./${name}.cjs`));
-}
-
-function bundleShared(group: SharedPackages): Promise<Metafile> {
-  const sources = Object.fromEntries(group.folders.map((folder) => [basename(folder), `${folder}/src/index.ts`]));
-  // Each use of an export would otherwise call two getters.
-  const footer = "module.exports = { __esModule: true, ...module.exports };";
-  return bundleTogether(sources, ".cjs", { ...embedded, footer, plugins: [...pluginsOf(group), ...embedded.plugins] });
-}
-
-/** Bundles sources of this repository, by the name of the bundle; third-party modules and the packages in `apart` stay outside. */
-function bundleSources(sources: Sources, extension: ".js" | ".cjs", options: SourceOptions = {}): Promise<Metafile>[] {
-  const groupOf = (name: string) => shared.find(({ usedBy }) => usedBy.includes(name));
-  return [undefined, ...shared].map((group) => {
-    const selected = Object.fromEntries(Object.entries(sources).filter(([name]) => groupOf(name) === group));
-    return bundleTogether(selected, extension, {
-      ...options,
-      plugins: [...pluginsOf(group), ...(options.plugins ?? [])],
-    });
-  });
-}
-
-/** The bundles of one call share the parsing of their sources. */
-async function bundleTogether(
-  sources: Sources,
-  extension: ".js" | ".cjs",
-  { apart = late, inject = [], plugins = [], footer = "" }: SourceOptions,
-): Promise<Metafile> {
-  const external = [...dependencies, ...bundled.flatMap(({ modules }) => modules)];
+/** The operator is not part of the package. The image puts it into dist, where it finds the third-party modules. */
+async function bundleOperator(): Promise<Metafile> {
   const { metafile } = await build({
-    ...common,
-    entryPoints: sources,
-    outdir: draft,
-    outExtension: { ".js": extension },
-    conditions: ["@moldau/source"],
-    // A native import() sees no named exports in the bundled modules, and Jest refuses it.
+    ...ownCode,
+    ...compact,
+    entryPoints: ["apps/operator/src/main.ts"],
+    outfile: "deploy/image/operator.cjs",
     supported: { "dynamic-import": false },
-    alias: Object.fromEntries(apart.map((name) => [`@moldau/${name}`, `./${name}.cjs`])),
-    external: [...external, ...apart.map((name) => `*/${name}.cjs`)],
-    inject,
-    footer: { js: footer },
-    plugins: [
-      keptApart(/opentelemetry-peer\.cjs$/, `../${peerLoader}`),
-      keptApart(/^\.\/run-server-process$/, "./sql-server.cjs"),
-      lateSql,
-      sharedClient,
-      sharedSerdes,
-      sharedTestkit,
-      ...plugins,
-    ],
   });
   return metafile;
 }
@@ -137,7 +84,9 @@ async function bundleModules({ modules, external = [] }: Bundled): Promise<Metaf
   const file = join(vendor, modules[0]!, "bundle.js");
   const { metafile } = await build({
     ...common,
+    ...compact,
     ...embeddedModules,
+    supported: { "dynamic-import": false },
     // Each is loaded when it is first asked for.
     stdin: {
       contents: modules.map((name) => `exports[${JSON.stringify(name)}] = () => require("${name}");`).join("\n"),
@@ -201,23 +150,13 @@ function declarationsOf(library: string, source: string, folders: ReadonlyMap<st
 async function main(): Promise<void> {
   const folders = workspaceFolders();
   refuseUnknown(folders.values());
+  mkdirSync(draft);
   const metafiles = await Promise.all([
-    ...bundleSources(Object.fromEntries(programs.map((name) => [name, `apps/${name}/src/main.ts`])), ".cjs"),
-    ...bundleSources(Object.fromEntries(Object.entries(threads).map(([name, { source }]) => [name, source])), ".cjs"),
-    bundleTogether({ operator: "apps/operator/src/main.ts" }, ".cjs", {}),
-    ...bundleSources(libraries, ".js", embedded),
-    ...bundleSources(Object.fromEntries(late.map((name) => [name, `${lateFolders[name]}/src/index.ts`])), ".cjs", {
-      apart: [],
-      ...embedded,
-    }),
-    ...shared.map(bundleShared),
-    bundleTogether({ "sql-language": "libs/sql/sql/src/index.ts" }, ".cjs", embedded),
+    bundleSources(),
+    bundleOperator(),
     bundleForBrowsers(),
     ...bundled.map(bundleModules),
   ]);
-  // The operator is not part of the package. The image puts it back beside the bundles that it loads.
-  copyFileSync(join(draft, "operator.cjs"), join(root, "deploy/image/operator.cjs"));
-  rmSync(join(draft, "operator.cjs"));
   for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
   for (const [name, source] of Object.entries(libraries)) {
     writeFileSync(join(draft, `${name}.d.ts`), declarationsOf(name, source, folders));

@@ -36,48 +36,6 @@ export const libraries = {
   testkit: "libs/testing/testkit/src/index.ts",
 };
 
-/** Packages that the bundles in `usedBy` load from dist/NAME.cjs. Those of one group recognize each other's objects by class. */
-export interface SharedPackages {
-  readonly folders: readonly string[];
-  readonly usedBy: readonly string[];
-}
-
-export const shared: readonly SharedPackages[] = [
-  {
-    // They add 1 MB to a bundle. The client, the gateway and the standalone program have Kafka's codecs on their hot paths.
-    folders: ["libs/base", "libs/wire/protocol", "libs/wire/contracts", "libs/cores/config-keys"],
-    usedBy: [
-      "apply",
-      "broker",
-      "cli",
-      "cluster-bucket",
-      "controller",
-      "coordinator",
-      "kafka-image",
-      "mirror-agent",
-      "object-store-thread",
-      "service-host",
-      "test-cluster",
-      "testkit",
-    ],
-  },
-  {
-    folders: ["schema-language", "avro", "json-schema", "protobuf", "schema-codecs"].map(
-      (name) => `libs/formats/${name}`,
-    ),
-    usedBy: [
-      "serdes",
-      "console",
-      "connect-thread",
-      "query",
-      "schema-registry",
-      "schema-validator",
-      "sql-cli",
-      "sql-server",
-    ],
-  },
-];
-
 /** Loads the client's optional peer dependency. It is shipped as it is, outside dist: see `files` in package.json. */
 export const peerLoader = "libs/sdk/client/opentelemetry-peer.cjs";
 
@@ -110,6 +68,7 @@ export const bundled: readonly Bundled[] = [
   {
     modules: [
       "@opentelemetry/api",
+      "@opentelemetry/core",
       "@opentelemetry/otlp-exporter-base/node-http",
       "@opentelemetry/otlp-grpc-exporter-base",
       "@opentelemetry/otlp-transformer",

@@ -152,7 +152,7 @@ export function bundleDeclarations(entry: string, folderOf: (packageName: string
 function structureOf(file: string, text: string): Module {
   const module: Module = {
     file,
-    source: ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true),
+    source: ts.createSourceFile(file, text, ts.ScriptTarget.ESNext, true),
     statements: new Map(),
     imports: new Map(),
     exports: new Map(),
@@ -170,7 +170,7 @@ function declarationsOf({ file, source }: Module): Map<string, ts.Statement[]> {
   const { outputText, diagnostics = [] } = ts.transpileDeclaration(source.text + ASYNC_DISPOSE, {
     fileName: file,
     reportDiagnostics: true,
-    compilerOptions: { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.CommonJS, strict: true },
+    compilerOptions: { target: ts.ScriptTarget.ESNext, module: ts.ModuleKind.CommonJS, strict: true },
   });
   if (diagnostics.length > 0) {
     const said = diagnostics.map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, "\n"));

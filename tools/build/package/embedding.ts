@@ -6,7 +6,14 @@ import { join } from "node:path";
 const runtime = join(__dirname, "runtime");
 const BUILTIN = "builtin";
 
-/** A bundle that is an ES module has no `require`, and esbuild does not turn the calls in its inputs into imports. */
+/**
+ * An expression for one of Node's modules. A bundle that is an ES module has no `require`, and esbuild does not turn the calls in its
+ * inputs into imports. Outside a bundle, `require` lets instrumentation see the module.
+ */
+export function builtinModule(name: string): string {
+  return `(module.filename ? require("${name}") : process.getBuiltinModule("${name}"))`;
+}
+
 const builtins: Plugin = {
   name: BUILTIN,
   setup(build) {
@@ -16,7 +23,7 @@ const builtins: Plugin = {
       return { path: path.startsWith("node:") ? path : `node:${path}`, namespace: BUILTIN };
     });
     build.onLoad({ filter: /./, namespace: BUILTIN }, ({ path }) => ({
-      contents: `try { module.exports = require("${path}"); } catch { module.exports = process.getBuiltinModule("${path}"); }`,
+      contents: `module.exports = ${builtinModule(path)};`,
     }));
   },
 };
@@ -25,13 +32,13 @@ const realTimersPromises: Plugin = {
   name: "real-timers-promises",
   setup(build) {
     const path = join(runtime, "real-timers-promises.ts");
-    build.onResolve({ filter: /^node:timers\/promises$/ }, ({ importer, namespace }) =>
-      importer === path || namespace === BUILTIN ? undefined : { path },
+    build.onResolve({ filter: /^node:timers\/promises$/ }, ({ importer }) =>
+      importer === path ? undefined : { path },
     );
   },
 };
 
-export type Embedding = Required<Pick<BuildOptions, "inject" | "plugins">>;
+type Embedding = Required<Pick<BuildOptions, "inject" | "plugins">>;
 
 /** For third-party modules, which the libraries load too. */
 export const embeddedModules: Embedding = { inject: [join(runtime, "real-time.ts")], plugins: [builtins] };
@@ -39,5 +46,5 @@ export const embeddedModules: Embedding = { inject: [join(runtime, "real-time.ts
 /** For sources of this repository. */
 export const embeddedSources: Embedding = {
   inject: [...embeddedModules.inject, join(runtime, "own-file.ts")],
-  plugins: [realTimersPromises, builtins],
+  plugins: [realTimersPromises],
 };

@@ -13,8 +13,6 @@ const KAFKAJS_VERSION = "2.2.4";
 const COPIED = [
   "LICENSE",
   "libs/sdk/client/opentelemetry-peer.cjs",
-  "dist/kafkajs.js",
-  "dist/client.js",
   "dist/third-party-licenses.txt",
   // The client refers to these, so an application's bundler must find them.
   ...["croner", "https-proxy-agent", "jose", "node-forge"].map((name) => `dist/node_modules/${name}`),
@@ -35,6 +33,17 @@ export function writeTarball(folder: string): string {
   mkdirSync(folder, { recursive: true });
   writeFileSync(join(folder, name), bytes);
   return name;
+}
+
+/** The paths of a file in dist, and of the chunks that it loads directly or through others. */
+function codeOf(root: string, file: string): string[] {
+  const names = new Set([file]);
+  for (const name of names) {
+    // The build continues long lines with a backslash, also inside a string.
+    const code = readFileSync(join(root, "dist", name), "utf8").replaceAll("\\\n", "");
+    for (const [, chunk] of code.matchAll(/require\(\s*"\.\/([\w-]+\.js)"/g)) names.add(chunk!);
+  }
+  return [...names].map((name) => `dist/${name}`);
 }
 
 /** The folder of the package `moldau`. A checkout builds its libraries first. */
@@ -80,6 +89,8 @@ function contentsOf(root: string): Record<string, string | Uint8Array> {
     // Datadog's tracer replaces the class that this file of kafkajs exports.
     "src/index.js": 'module.exports = require("../dist/kafkajs.js").Kafka;\n',
     "types/index.d.ts": readFileSync(join(root, "dist/kafkajs.d.ts")),
-    ...Object.fromEntries(COPIED.flatMap(filesOf).map((path) => [path, readFileSync(join(root, path))])),
+    ...Object.fromEntries(
+      [...COPIED.flatMap(filesOf), ...codeOf(root, "kafkajs.js")].map((path) => [path, readFileSync(join(root, path))]),
+    ),
   };
 }

@@ -1,6 +1,5 @@
 export type { QueryGraph } from "./http/graph";
 export { openIsolatedSqlServer, startIsolatedSqlServer } from "./isolated/isolated-server";
-export { runServerProcess } from "./isolated/run-server-process";
 export { loadFunctions } from "./load-functions";
 export { rejectPostgres } from "./postgres-port";
 export { readSettings } from "./read-settings";
