@@ -1,5 +1,4 @@
 import nx from "@nx/eslint-plugin";
-import { existsSync } from "node:fs";
 import tseslint from "typescript-eslint";
 import { commentSubject } from "./tools/build/workspace/comment-subject.mjs";
 import { mixedCondition } from "./tools/build/workspace/mixed-condition.mjs";
@@ -8,47 +7,11 @@ import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
 import { nameOf, packages } from "./tools/build/workspace/packages.mjs";
-import { spreadLast } from "./tools/build/workspace/spread-last.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
 // Further rules are in .oxlintrc.json. The allowed imports come from one table, tools/build/workspace/packages.json.
 const pure = packages.filter(([, declared]) => declared.pure).map(([path]) => path);
 const forBrowsers = packages.filter(([, declared]) => declared.browser).map(([path]) => path);
-
-/** The way of a produce and a fetch request through a process: nothing here may cost the collector more than it has to. */
-const hotPath = [
-  "libs/drivers/net/src",
-  "libs/drivers/rpc/src",
-  "libs/wire/protocol/src",
-  "libs/wire/record-batch/src",
-  "libs/cores/partition/src",
-  "libs/cores/raft/src",
-  "libs/drivers/segment-store/src/caches/tail-cache.ts",
-  "libs/drivers/segment-store/src/log/log-reads.ts",
-  "libs/drivers/segment-store/src/log/log-writer.ts",
-  "libs/drivers/segment-store/src/segment/read-segment.ts",
-  "libs/roles/broker/src/partitions/hosted-partition.ts",
-  "libs/roles/broker/src/partitions/read-wait.ts",
-  "libs/roles/broker/src/partitions/report-written.ts",
-  "libs/roles/broker/src/partitions/append-unchanged.ts",
-  "libs/roles/broker/src/replication/append-replicated.ts",
-  "libs/roles/broker/src/replication/fetch-loop.ts",
-  "libs/roles/broker/src/replication/stream",
-  "libs/roles/broker/src/requests/append.ts",
-  "libs/roles/broker/src/requests/batch-append.ts",
-  "libs/roles/broker/src/requests/client-append.ts",
-  "libs/roles/broker/src/requests/read.ts",
-  "libs/roles/gateway/src/requests/call.ts",
-  "libs/roles/gateway/src/requests/dispatch.ts",
-  "libs/roles/gateway/src/fetch-sessions.ts",
-  "libs/roles/gateway/src/routing/forward.ts",
-  "libs/roles/gateway/src/gateway-role.ts",
-  "libs/roles/gateway/src/routing/routes.ts",
-  "libs/roles/gateway/src/apis/00-produce.ts",
-  "libs/roles/gateway/src/apis/01-fetch.ts",
-];
-const gone = hotPath.filter((path) => !existsSync(new URL(path, import.meta.url)));
-if (gone.length > 0) throw new Error(`eslint.config.mjs names files that do not exist: ${gone.join(", ")}`);
 
 const depConstraints = packages.map(([path, declared]) => ({
   sourceTag: `package:${nameOf(path)}`,
@@ -119,12 +82,6 @@ export default tseslint.config(
         },
       ],
     },
-  },
-  {
-    files: hotPath.map((path) => (path.endsWith(".ts") ? path : `${path}/**/*.ts`)),
-    ignores: ["**/*.spec.ts", "**/testing/**"],
-    plugins: { moldau: { rules: { "spread-last": spreadLast } } },
-    rules: { "moldau/spread-last": "error" },
   },
   {
     files: ["{libs,apps}/**/*.ts"],

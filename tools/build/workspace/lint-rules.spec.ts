@@ -17,7 +17,6 @@ function linesNamed(code: string): Record<string, number[]> {
   const [{ messages }] = JSON.parse(stdout.slice(begin)) as [{ messages: { ruleId: string; line: number }[] }];
   const linesOf = (rule: string) => messages.filter(({ ruleId }) => ruleId === rule).map(({ line }) => line);
   return {
-    spread: linesOf("moldau/spread-last"),
     timers: linesOf("timers/timer-length"),
     push: linesOf("clarity/no-push-in-condition"),
     mixed: linesOf("clarity/mixed-condition"),
@@ -26,15 +25,8 @@ function linesNamed(code: string): Record<string, number[]> {
   };
 }
 
-it("report keys added after a spread, timers that may be too long, paths into tools, conditions that change a list or mix many cases, and internals of Node", () => {
+it("report timers that may be too long, paths into tools, conditions that change a list or mix many cases, and internals of Node", () => {
   const code = [
-    `export const known = { a: 1, b: 2 };`,
-    `export const gains = { ...known, c: 3 };`,
-    `export const between = { c: 3, ...known, d: 4 };`,
-    `export const replaces = { ...known, a: 3 };`,
-    `export const before = { c: 3, ...known };`,
-    `export const maybe = (more: { a?: number }) => ({ ...more, a: 3 });`,
-    `export const unknown = (more: Record<string, number>) => ({ ...more, a: 3 });`,
     `import { timerMs } from "@moldau/base";`,
     `import { setTimeout as sleep } from "node:timers/promises";`,
     `const PAUSE_MS = 60 * 1000, AGE_MS = 2 ** 40;`,
@@ -56,11 +48,10 @@ it("report keys added after a spread, timers that may be too long, paths into to
     `export const plain = (a: boolean, b: boolean, c: boolean, d: boolean) => [a && b && c && d, a && (b || c)];`,
   ];
   expect(linesNamed(code.join("\n"))).toEqual({
-    spread: [2, 3],
-    timers: [12, 13, 14, 15, 16],
-    tools: [20],
-    push: [21],
-    mixed: [25],
-    internals: [23, 24],
+    timers: [5, 6, 7, 8, 9],
+    tools: [13],
+    push: [14],
+    mixed: [18],
+    internals: [16, 17],
   });
 }, 120_000);
