@@ -1,5 +1,6 @@
 import { createRequire } from "node:module";
 import { sleep } from "@moldau/timers";
+import type * as Core from "@opentelemetry/core";
 import type * as Otlp from "@opentelemetry/otlp-grpc-exporter-base";
 import { type OtlpTransport, type OtlpTransportOptions, partialSuccessOf } from "./otlp-transport";
 
@@ -26,14 +27,11 @@ export function openGrpcTransport<Request>(options: OtlpTransportOptions<Request
     decoded = options.deserialize(response);
     return {};
   };
-  let settings: ReturnType<typeof otlp.convertLegacyOtlpGrpcOptions>;
-  try {
-    settings = otlp.convertLegacyOtlpGrpcOptions({ url: withPort(url) }, signal.toUpperCase());
-  } catch {
-    // The SDK's message quotes the header, which may be a credential.
+  if (!allowsHeaders(otlp, signal)) {
     const error = new Error("OTEL_EXPORTER_OTLP_HEADERS has a name or a value that gRPC does not allow");
     return { whenAllowed: () => undefined, send: () => Promise.reject(error), close: () => undefined };
   }
+  const settings = otlp.convertLegacyOtlpGrpcOptions({ url: withPort(url) }, signal.toUpperCase());
   const delegate = otlp.createOtlpGrpcExportDelegate<Request, object>(
     // The SDK leaves out a scheme's default port, and gRPC would then use 443 for http:// too.
     { ...settings, url: withPort(url).replace(/^\w+:\/\//, "") },
@@ -69,6 +67,23 @@ export function openGrpcTransport<Request>(options: OtlpTransportOptions<Request
       void delegate.shutdown().catch(() => undefined);
     },
   };
+}
+
+/** The SDK leaves out an invalid header without a message, and the collector may depend on it. */
+function allowsHeaders(otlp: typeof Otlp, signal: string): boolean {
+  const { parseKeyPairsIntoRecord } = createRequire(__filename)("@opentelemetry/core") as typeof Core;
+  const lists = [
+    process.env.OTEL_EXPORTER_OTLP_HEADERS,
+    process.env[`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_HEADERS`],
+  ];
+  try {
+    for (const [name, value] of lists.flatMap((list) => Object.entries(parseKeyPairsIntoRecord(list?.trim()))))
+      otlp.createEmptyMetadata().set(name, value);
+    return true;
+  } catch {
+    // gRPC's message quotes the header, which may be a credential.
+    return false;
+  }
 }
 
 function withPort(url: string): string {
