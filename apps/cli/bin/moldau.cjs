@@ -2,6 +2,7 @@
 // The `moldau` command. The commands that run a cluster or inspect its files are in the standalone program, and test-cluster
 // is a program of its own. All other commands are Kafka clients, in the cli program. They are separate bundles, so that each starts fast.
 "use strict";
+require("./require-node.cjs");
 const { spawnSync } = require("node:child_process");
 const { existsSync } = require("node:fs");
 const { enableCompileCache } = require("node:module");
@@ -52,7 +53,7 @@ if (!existsSync(bundle) || lacksDuckDb) {
   });
   if (build.status !== 0) process.exit(build.status ?? 1);
 }
-// From Node 22 on, a program starts a third faster when its code was compiled before. The cache lies with the program, because whoever can
+// A program starts a third faster when its code was compiled before. The cache lies with the program, because whoever can
 // write it can change what runs.
-if (!isCheckout) enableCompileCache?.(join(root, "dist", ".cache"));
+if (!isCheckout) enableCompileCache(join(root, "dist", ".cache"));
 require(bundle);

@@ -2,6 +2,7 @@
 // in a fresh clone.
 //   node tools/build/workspace/bootstrap.mjs start|programs|bundle|build|test|test:long|verify|generate|run [arguments]
 // `start` and `programs` omit the test and lint tools. `programs` and `bundle` only install and build.
+import "../../../apps/cli/bin/require-node.cjs";
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -11,15 +12,6 @@ import { choose, generators, suites } from "./commands.mjs";
 import { ensureInstalled } from "./install.mjs";
 import { longSpecs, meansWholeRun, withoutLongSpecs } from "./long-specs.cjs";
 import { packages, root } from "./packages.mjs";
-
-const outdated = `Moldau needs Node 26 or newer; this is ${process.versions.node} (${process.execPath}).`;
-const [major, minor] = process.versions.node.split(".").map(Number);
-if (major < 20 || (major === 20 && minor < 19)) {
-  console.error(outdated);
-  process.exit(2);
-}
-// Scripts that were written for an earlier release may still start or install Moldau with the Node of that release.
-if (major < 26) console.error(`Warning: ${outdated}`);
 
 function run(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });

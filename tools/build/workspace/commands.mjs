@@ -51,7 +51,7 @@ export const suites = {
     platform: suite("platform", "the example shop through an upgrade, crashes and a restore (PostgreSQL, kcat)"),
   },
   "Can it be installed, upgraded and operated?": {
-    package: suite("package-test", "the package in empty projects, with each supported version of Node"),
+    package: suite("package-test", "the package in empty projects, from a tarball and from git"),
     "test-cluster": suite("test-cluster", "the guide's tests with moldau test-cluster (Python, Go, JDK)"),
     deploy: suite("deploy-test", "the chart, the image, compose.yaml and the systemd units"),
     docker: suite("docker", "the images under a real engine: Compose files, Testcontainers, separate roles"),

@@ -61,7 +61,7 @@ it("compiles the TypeScript examples of the manual", () => {
 
 // Each example of the guide is a complete test file.
 describe.each(codeBlocksOf(readPage("docs/guides/testing.md"), "ts"))("example %# of the testing guide", (example) => {
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2023 };
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ESNext };
   const scope = {
     require: (name: string) => modules[name],
     exports: {},

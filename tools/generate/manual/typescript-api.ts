@@ -17,7 +17,7 @@ const modules = [
 
 export const sourceOptions: ts.CompilerOptions = {
   strict: true,
-  target: ts.ScriptTarget.ES2023,
+  target: ts.ScriptTarget.ESNext,
   module: ts.ModuleKind.Preserve,
   customConditions: ["@moldau/source"],
 };

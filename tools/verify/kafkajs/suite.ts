@@ -28,7 +28,7 @@ const { values } = argumentsOf(help, {
 
 /** kafkajs waits 5 s in each call of `setOffsets`, so programs run side by side. */
 const CONCURRENT_PROGRAMS = 10;
-const place = { folder: temporaryFolder("kafkajs"), node: process.execPath };
+const place = { folder: temporaryFolder("kafkajs") };
 let installation: Promise<string> | undefined;
 const installed = () => (installation ??= install(place));
 process.once("exit", endAll);

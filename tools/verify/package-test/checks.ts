@@ -213,7 +213,7 @@ export const speed: Check = {
 export const tool = (path: string) => join("..", "node_modules", path);
 
 export function tsc(place: Place, ...args: string[]): Promise<string> {
-  const shared = ["--strict", "--target", "es2022", "--types", "node"];
+  const shared = ["--strict", "--target", "es2025", "--types", "node"];
   return run(place, "node", [tool("typescript/bin/tsc"), ...shared, ...args]);
 }
 
@@ -228,7 +228,7 @@ const strictest = [
   "--noUncheckedSideEffectImports",
   "--isolatedModules",
   "--erasableSyntaxOnly",
-  ...["--skipLibCheck", "false", "--lib", "es2022"],
+  ...["--skipLibCheck", "false", "--lib", "es2025"],
 ];
 
 export const types: Check = {

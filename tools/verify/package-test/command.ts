@@ -1,18 +1,16 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { delimiter, dirname } from "node:path";
 
-/** A Node program, and where commands run with it. */
+/** Where commands run. */
 export interface Place {
   readonly folder: string;
-  /** The path of `node`. */
-  readonly node: string;
 }
 
 /** The environment of a user's shell: without what `npm run` adds, which would make npm work on this repository. */
-function environment(node: string): NodeJS.ProcessEnv {
+function environment(): NodeJS.ProcessEnv {
   const own = /^npm_(lifecycle|package|command|execpath|node|config_(local_prefix|node_gyp|noproxy)$)|^(INIT_CWD|CI)$/;
   const kept = Object.entries(process.env).filter(([name]) => !own.test(name));
-  return { ...Object.fromEntries(kept), PATH: [dirname(node), process.env.PATH].join(delimiter) };
+  return { ...Object.fromEntries(kept), PATH: [dirname(process.execPath), process.env.PATH].join(delimiter) };
 }
 
 /** Ends what hangs, far beyond what anything here needs. */
@@ -21,7 +19,7 @@ const TIMEOUT_MS = 600_000;
 const running = new Set<ChildProcess>();
 
 export function start(
-  { folder, node }: Place,
+  { folder }: Place,
   command: string,
   args: readonly string[],
   variables: Readonly<Record<string, string>> = {},
@@ -29,7 +27,7 @@ export function start(
   // A shell finds npm and npx on Windows too. It also gets each argument as it is, since none has a space or a quote.
   const child = spawn(command, args, {
     cwd: folder,
-    env: { ...environment(node), ...variables },
+    env: { ...environment(), ...variables },
     shell: process.platform === "win32",
     timeout: TIMEOUT_MS,
   });

@@ -35,33 +35,27 @@ systems, the declarations, and a cluster in a test.
 
   npm run verify -- package [options]
 
-  --brief        the tarball only, with this Node only
-  --node LIST    versions of Node (default: 20,22,24,26)
+  --brief        the tarball only
   --git LIST     only these installations from git: npm, pnpm, bun, and clone for npm ci in a clone
   --keep         keep the projects, and print where they are
 `;
 
 const { values } = argumentsOf(help, {
-  node: { type: "string", default: "20,22,24,26" },
   git: { type: "string" },
   keep: { type: "boolean", default: false },
 });
 
 const root = join(__dirname, "../../..");
 const work = mkdtempSync(join(tmpdir(), "moldau-package-"));
-const here: Place = { folder: work, node: process.execPath };
-const ownVersion = process.versions.node.split(".")[0]!;
-/** What a user's tests need. Vitest 3 is the last one for Node 20. */
-const testTools = ["@types/node@20", "jest@30", "kafkajs@2", "typescript@6", "vitest@3"];
+const here: Place = { folder: work };
+/** What a user's tests need. */
+const testTools = ["@types/node@26", "jest@30", "kafkajs@2", "typescript@6", "vitest@5"];
 
 /** Installs a package as the only one of a project, then runs the checks there. */
-function inProject(name: string, version: string, install: () => Check, checks: Check[]): void {
+function inProject(name: string, install: () => Check, checks: Check[]): void {
   describe(name, () => {
-    let place: Place | undefined;
+    const place = { folder: join(work, name.toLowerCase().replace(/\W+/g, "-")) };
     beforeAll(async () => {
-      const node = await nodeOf(version);
-      if (node === undefined) return;
-      place = { folder: join(work, name.toLowerCase().replace(/\W+/g, "-")), node };
       mkdirSync(place.folder);
       writeFileSync(join(place.folder, "package.json"), "{}\n");
       console.log(`${name}: ${(await install().run(place)) ?? "installed"}`);
@@ -69,32 +63,13 @@ function inProject(name: string, version: string, install: () => Check, checks: 
       cpSync(join(root, "docs/examples"), join(place.folder, "examples"), { recursive: true });
       for (const kind of ["cts", "mts"]) cpSync(join(place.folder, "typed.ts"), join(place.folder, `typed.${kind}`));
     });
-    for (const each of checks) check(each.what, async () => (place ? each.run(place) : `SKIPPED Node ${version}`));
+    for (const each of checks) check(each.what, () => each.run(place));
   });
-}
-
-/** The path of this version's `node`, from the packages that hold Node's binaries; undefined if it cannot be had. */
-async function nodeOf(version: string): Promise<string | undefined> {
-  if (version === ownVersion) return process.execPath;
-  const system = process.platform === "win32" ? "win" : process.platform;
-  const name = `node-${system}-${process.arch}`;
-  const folder = join(work, `binary-of-node-${version}`);
-  mkdirSync(folder);
-  writeFileSync(join(folder, "package.json"), "{}\n");
-  try {
-    await run({ ...here, folder }, "npm", ["install", `${name}@${version}`]);
-    const node = join(folder, "node_modules", name, "bin", process.platform === "win32" ? "node.exe" : "node");
-    await run({ ...here, folder }, node, ["--version"]);
-    return node;
-  } catch (error) {
-    console.log(`SKIPPED  Node ${version}: ${(error as Error).message.split("\n")[0]}`);
-    return undefined;
-  }
 }
 
 function fromTarball(): void {
   beforeAll(async () => {
-    await run({ ...here, folder: root }, "npm", ["pack", "--pack-destination", work]);
+    await run({ folder: root }, "npm", ["pack", "--pack-destination", work]);
     writeFileSync(join(work, "package.json"), "{}\n");
     await run(here, "npm", ["install", ...testTools]);
   });
@@ -120,21 +95,17 @@ function fromTarball(): void {
     testingGuide,
     bundledClient,
     bundledTestkit,
-  ];
-  const once = [
     speed,
     serviceExamples,
     compileStreamsExamples,
     wordCountExample({ judgesTime: !isBrief }),
     ordersExample,
   ];
-  if (!isBrief) once.push(testDriver, pipelineExample, processes, olderTypes);
-  for (const version of isBrief ? [ownVersion] : values.node.split(",")) {
-    inProject(`Node ${version}`, version, install, version === ownVersion ? [...all, ...once, openTelemetry] : all);
-  }
+  if (!isBrief) all.push(testDriver, pipelineExample, processes, olderTypes);
+  inProject("Node", install, [...all, openTelemetry]);
   // The test tools in the folder above would hide a step that the README omits.
   describe("a new project", () => {
-    const place = { ...here, folder: temporaryFolder("new-project") };
+    const place = { folder: temporaryFolder("new-project") };
     beforeAll(async () => {
       await run(place, "npm", ["init", "--yes"]);
       await install().run(place);
@@ -142,7 +113,7 @@ function fromTarball(): void {
     check(readme.what, () => readme.run(place));
     if (includesLong) describe("test-cluster", () => declareGuide(() => join(place.folder, "node_modules")));
   });
-  if (includesLong) inProject("other runtimes", ownVersion, install, runtimes);
+  if (includesLong) inProject("other runtimes", install, runtimes);
 }
 
 function fromGit(): void {
@@ -151,10 +122,10 @@ function fromGit(): void {
   const url = `git+${pathToFileURL(clone).href}`;
   const uses = [commands, programs];
   const installations: Record<string, () => void> = {
-    npm: () => inProject("with npm", ownVersion, () => withNpm(url), [size, ...uses]),
-    pnpm: () => inProject("with pnpm", ownVersion, () => withPnpm(url), uses),
-    bun: () => inProject("with Bun", ownVersion, () => withBun(url), uses),
-    clone: () => describe("as a clone", () => check(toolchain.what, () => toolchain.run({ ...here, folder: clone }))),
+    npm: () => inProject("with npm", () => withNpm(url), [size, ...uses]),
+    pnpm: () => inProject("with pnpm", () => withPnpm(url), uses),
+    bun: () => inProject("with Bun", () => withBun(url), uses),
+    clone: () => describe("as a clone", () => check(toolchain.what, () => toolchain.run({ folder: clone }))),
   };
   for (const name of values.git?.split(",") ?? Object.keys(installations)) {
     if (!Object.hasOwn(installations, name))

@@ -15,7 +15,7 @@ export interface Installation {
   readonly example: string;
 }
 
-const npm = (folder: string, ...args: string[]) => run({ folder, node: process.execPath }, "npm", args);
+const npm = (folder: string, ...args: string[]) => run({ folder }, "npm", args);
 
 /** Returns the path of the tarball. */
 export async function pack(): Promise<string> {

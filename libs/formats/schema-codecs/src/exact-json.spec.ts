@@ -77,10 +77,7 @@ it("prints a bigint with the toJSON that the program has defined", () => {
   }
 });
 
-const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
-
-// Node 20 has no JSON.rawJSON.
-(rawJSON ? it : it.skip)("prints raw JSON as its value", () => {
-  const value = [rawJSON!("0.123456789012345678"), { toJSON: () => rawJSON!('"a"') }];
+it("prints raw JSON as its value", () => {
+  const value = [JSON.rawJSON("0.123456789012345678"), { toJSON: () => JSON.rawJSON('"a"') }];
   expect(printJson(value)).toBe('[0.123456789012345678,"a"]');
 });

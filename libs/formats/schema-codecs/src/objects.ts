@@ -67,10 +67,10 @@ export function afterToJson(value: unknown): unknown {
   return withoutRawJson("toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value);
 }
 
-/** `JSON.rawJSON` (Node 21) wraps the text of a primitive value in an object. */
+/** `JSON.rawJSON` wraps the text of a primitive value in an object. */
 function withoutRawJson(value: unknown): unknown {
-  if ((JSON as { isRawJSON?(value: unknown): boolean }).isRawJSON?.(value) !== true) return value;
-  const { rawJSON } = value as { rawJSON: string };
+  if (!JSON.isRawJSON(value)) return value;
+  const { rawJSON } = value;
   return numberIn(rawJSON) ?? JSON.parse(rawJSON);
 }
 

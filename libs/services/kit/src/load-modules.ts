@@ -1,7 +1,7 @@
 // Loads an operator's TypeScript and JavaScript files, such as SQL functions and Connect plug-ins.
 //
-// Node's own type stripping is not used: Node 20 lacks it, it rejects enums and parameter properties, and it could not
-// resolve `moldau/…` for a folder without node_modules. Sucrase gives the same result on every version.
+// Node's own type stripping is not used: it rejects enums and parameter properties, and it could not
+// resolve `moldau/…` for a folder without node_modules.
 import { readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";

@@ -44,10 +44,8 @@ const MODULES: Record<string, Module> = {
     needs: ["openssl"],
     variants: ["zookeeper", "kraft", "zookeeper-sasl", "kraft-sasl", "version-11"],
     async install() {
-      // Version 12 needs a newer Node than this project does.
-      const node = `node-${process.platform}-${process.arch}`;
-      const packages = [`${node}@26`, "@testcontainers/kafka@12.2", "kafka-11@npm:@testcontainers/kafka@11"];
-      await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", "--no-engine-strict", ...packages);
+      const packages = ["@testcontainers/kafka@12.2", "kafka-11@npm:@testcontainers/kafka@11"];
+      await sh("npm", "install", "--prefix", work, "--no-save", "--ignore-scripts", ...packages);
       const subject = ["-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost,IP:127.0.0.1"];
       const [key, certificate] = [at("key.pem"), at("certificate.pem")];
       await sh(
@@ -65,7 +63,7 @@ const MODULES: Record<string, Module> = {
       );
       const store = ["-passout", "pass:secret", "-out", at("keystore.pfx")];
       await sh("openssl", "pkcs12", "-export", "-inkey", key, "-in", certificate, ...store);
-      return [at(`node_modules/${node}/bin/node`), "start.mjs"];
+      return [process.execPath, "start.mjs"];
     },
   },
   Go: {

@@ -8,9 +8,6 @@ import { createAccess } from "./access";
 import { loadPlugins } from "./plugins";
 import { Scope, type ThreadServices } from "./scope";
 
-// Node defines this since version 21. Without it, the PostgreSQL driver loads `fetch` to identify its platform.
-(globalThis as { navigator?: object }).navigator ??= { userAgent: `Node.js/${parseInt(process.versions.node)}` };
-
 const port = parentPort!;
 const data = workerData as ThreadData;
 const post = (message: FromThread): void => port.postMessage(message);

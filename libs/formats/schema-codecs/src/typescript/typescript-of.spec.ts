@@ -93,7 +93,7 @@ it("the types of each language compile, take what the codec reads, and refuse ot
     const read = `const read: Order = ${literal(codec.decode(codec.encode(json, "json")))};`;
     writeFileSync(join(dir, `${i}.ts`), [typeScriptOf(source), read, ...uses].join("\n"));
   }
-  const compilerOptions = { strict: true, noEmit: true, erasableSyntaxOnly: true, lib: ["es2020"], types: [] };
+  const compilerOptions = { strict: true, noEmit: true, erasableSyntaxOnly: true, lib: ["es2025"], types: [] };
   writeFileSync(join(dir, "tsconfig.json"), JSON.stringify({ compilerOptions }));
   const tsc = join(require.resolve("typescript7/package.json"), "../bin/tsc");
   const { status, stdout } = spawnSync(process.execPath, [tsc, "-p", dir], { encoding: "utf8" });
