@@ -35,6 +35,7 @@ const INT_MAX = 2 ** 31 - 1;
 const CONFIG = {
   "log.retention.ms": -1,
   "log.retention.check.interval.ms": INT_MAX,
+  "log.cleaner.enable": false,
   "log.cleaner.min.compaction.lag.ms": CENTURY_MS,
   "log.cleaner.delete.retention.ms": CENTURY_MS,
   "offsets.retention.minutes": INT_MAX,
