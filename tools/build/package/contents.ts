@@ -96,8 +96,6 @@ export const bundled: readonly Bundled[] = [
   { modules: ["jose/jws/compact/verify"] },
   // Its binaries are packages of their own, one for each system.
   { modules: ["koffi"], external: ["@koromix/*"] },
-  // Like koffi. The stores hold bytes, so the native accelerator of its MessagePack codec is left out.
-  { modules: ["lmdb"], external: ["msgpackr-extract"] },
   { modules: ["mysql2", "mysql2/promise"], external: ["iconv-lite"] },
   { modules: ["nanotar"] },
   { modules: ["node-forge"] },

@@ -184,9 +184,11 @@ test("a file is rebuilt when a query finds it damaged while its task is idle", a
   const streams = await fixture.start("queried", topology);
   const entries = () => [...streams.getKeyValueStore("state").all()].map(({ key, value }) => [key, value]);
   await eventually(entries, [["precious", 1]]);
-  const path = join(fixture.options().stateDir, "queried", "0_0.mdb");
-  const damaged = readFileSync(path, "latin1").replaceAll("precious", "PRECIOUS");
-  writeFileSync(path, damaged, { encoding: "latin1", flag: "r+" });
+  const path = join(fixture.options().stateDir, "queried", "0_0.sqlite");
+  // A query takes the key from the index, and the bytes after the key from the row, which comes first in the file.
+  const damaged = readFileSync(path);
+  damaged[damaged.indexOf("precious") + "precious".length]! ^= 1;
+  writeFileSync(path, damaged, { flag: "r+" });
   expect(entries).toThrow("is damaged");
   await eventually(entries, [["precious", 1]]);
   expect(fixture.warnings).toMatchObject([

@@ -80,7 +80,7 @@ describe("state", () => {
     await eventually(counts, { a: "2" });
     await first.close();
     const directory = join(fixture.options().stateDir, "lost");
-    for (const name of readdirSync(directory).filter((each) => each.endsWith(".mdb"))) {
+    for (const name of readdirSync(directory).filter((each) => each.endsWith(".sqlite"))) {
       writeFileSync(join(directory, name), Buffer.alloc(20_000, 7));
     }
     await fixture.send("lost.lines", "a");

@@ -1,14 +1,15 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
-import { constants } from "node:os";
+import { cpSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SeededRandom } from "@moldau/base";
 import { buildSync } from "esbuild";
 import { simulateDelay } from "@moldau/e2e-support";
 import { openStateDirectory } from "./directory/state-directory";
 import { readStatus, writeStatus } from "./directory/task-status";
-import { OpenEnvironment } from "./lmdb/environment";
+import { Connection } from "./sqlite/connection";
+import { PAGE_BYTES } from "./sqlite/file-format";
+import { loadSqlite } from "./sqlite/load-sqlite";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "./testing/fixtures";
 
 const newDirectory = temporaryDirectories();
@@ -60,35 +61,37 @@ describe("a process that writes without pause", () => {
     expect(await once(writer, "exit")).not.toEqual([0, null]);
   }
 
-  it("keeps the file after one crash in a write, and discards it after two in a row", async () => {
-    const path = newDirectory();
-    await crash(path);
-    expect(await expectOneCommit(path)).toBe(1);
-    await crash(path);
-    expect(await expectOneCommit(path)).toBe(2);
-    await crash(path);
-    await crash(path);
+  async function writeFirstCommit(path: string): Promise<void> {
     const directory = await open(path);
     const state = await directory.openTask("0_0", plans);
-    expect(state.discarded).toContain("has crashed or was killed 2 times in a row");
-    expect([state.offsets().size, entriesOf(state.store("a"))]).toEqual([0, []]);
+    expect([state.discarded, state.offsets().size, entriesOf(state.store("a"))]).toEqual([undefined, 0, []]);
+    for (let key = 0; key < 1400; key++) state.store(key < 700 ? "a" : "b").put(String(key % 700), Buffer.from("1"));
+    state.commit(offsetOf("a", 1));
     await directory.close();
+  }
+
+  it("undoes a write that a crash has interrupted, also the first one, and also twice in a row", async () => {
+    const path = newDirectory();
+    await crash(path);
+    await writeFirstCommit(path);
+    await crash(path);
+    await crash(path);
+    expect(statSync(join(path, "app/0_0.sqlite")).size).toBeGreaterThan(2 ** 20);
+    expect(await expectOneCommit(path)).toBe(1);
   });
 
   (process.platform === "linux" ? it : it.skip)("reports a file that cannot grow, and leaves one commit", async () => {
     const path = newDirectory();
-    const directory = await open(path);
-    const state = await directory.openTask("0_0", plans);
-    for (let key = 0; key < 1400; key++) state.store(key < 700 ? "a" : "b").put(String(key % 700), Buffer.from("1"));
-    state.commit(offsetOf("a", 1));
-    await directory.close();
-    const blocks = readFileSync(join(path, "app/0_0.mdb")).length / 512;
-    const writer = spawn("sh", ["-c", `ulimit -f ${blocks}; exec "$@"`, "sh", process.execPath, script, path], { env });
+    await writeFirstCommit(path);
+    // The journal fits, so the write fails after it has changed the file.
+    const blocks = (2 * statSync(join(path, "app/0_0.sqlite")).size) / 512;
+    const limited = ["-c", `ulimit -f ${blocks}; exec "$@"`, "sh", process.execPath, script, path, "crash"];
+    const writer = spawn("sh", limited, { env });
     let errors = "";
     writer.stderr.on("data", (text: Buffer) => (errors += text.toString()));
     expect(await once(writer, "close")).toEqual([1, null]);
     expect(errors).toContain("Check the free space");
-    await expectOneCommit(path);
+    expect(await expectOneCommit(path)).toBe(1);
   });
 });
 
@@ -109,14 +112,23 @@ describe("damage", () => {
   function copy(): { path: string; file: string; status: string } {
     const path = newDirectory();
     cpSync(original, path, { recursive: true });
-    return { path, file: join(path, "app/0_0.mdb"), status: join(path, "app/0_0.task.json") };
+    return { path, file: join(path, "app/0_0.sqlite"), status: join(path, "app/0_0.task.json") };
+  }
+
+  function execute(file: string, statement: string): void {
+    const database = new (loadSqlite().DatabaseSync)(file);
+    database.exec(statement);
+    database.close();
   }
 
   type Files = ReturnType<typeof copy>;
   it.each<[string, (files: Files) => unknown, string]>([
-    ["a truncated file", ({ file }) => truncateSync(file, 5 * 4096), "it is truncated"],
+    ["a truncated file", ({ file }) => truncateSync(file, 3 * PAGE_BYTES), "it is truncated"],
     ["an empty file", ({ file }) => truncateSync(file, 0), "it is truncated"],
     ["a foreign file", ({ file }) => writeFileSync(file, "text\n".repeat(9000)), "it is not a state file"],
+    ["another program's database", ({ file }) => execute(file, "PRAGMA application_id = 1"), "it is not a state file"],
+    ["a file with a foreign table", ({ file }) => execute(file, "CREATE TABLE other (a)"), "it is not a state file"],
+    ["a changed value", ({ file }) => execute(file, "UPDATE store2 SET value = x'01' WHERE rowid = 7"), "checksum"],
     ["a missing file", ({ file }) => rmSync(file), "it is missing"],
     ["a damaged status file", ({ status }) => writeFileSync(status, "{"), "status file is missing or invalid"],
     [
@@ -143,8 +155,13 @@ describe("damage", () => {
     for (let round = 0; round < 40 * Number(process.env.MOLDAU_SEEDS ?? 1); round++) {
       const bytes = Buffer.from(intact);
       // Headers are at the start of a page, and entries fill it from the end.
-      const within = random.pick([random.below(32), random.below(170), 4095 - random.below(100), random.below(4096)]);
-      bytes[4096 * random.below(bytes.length / 4096) + within]! ^= 1 << random.below(8);
+      const within = random.pick([
+        random.below(12),
+        random.below(120),
+        PAGE_BYTES - 1 - random.below(300),
+        random.below(PAGE_BYTES),
+      ]);
+      bytes[PAGE_BYTES * random.below(bytes.length / PAGE_BYTES) + within]! ^= 1 << random.below(8);
       writeFileSync(file, bytes);
       writeFileSync(status, intactStatus);
       const state = await directory.openTask("0_0", plans);
@@ -159,41 +176,54 @@ describe("damage", () => {
     await directory.close();
   });
 
-  function failNextTransaction(code: number, message: string): void {
-    const spy = jest.spyOn(OpenEnvironment.prototype, "transact").mockImplementation(() => {
-      spy.mockRestore();
-      throw Object.assign(new Error(message), { code });
-    });
-  }
-
-  it.each([
-    ["MDB_NOTFOUND", -30798],
-    ["MDB_BAD_TXN", -30782],
-  ])("discards a file in which a write fails with %s, without blaming the disk", async (name, code) => {
-    const directory = await open(copy().path);
+  it("checks a large file in a thread", async () => {
+    const { path, file } = copy();
+    const directory = await open(path);
+    const reopened = async (change: () => void) => {
+      change();
+      const state = await directory.openTask("0_0", plans);
+      await state.close();
+      return state.discarded;
+    };
     const state = await directory.openTask("0_0", plans);
-    failNextTransaction(code, name);
-    expect(() => state.commit(offsetOf("a", 2000))).toThrow(expect.objectContaining({ code: "DAMAGED" }));
+    for (let i = 0; i < 10; i++) state.store("b").put(`large ${i}`, Buffer.alloc(2 ** 20));
+    state.commit(offsetOf("a", 2000));
     await state.close();
-    const again = await directory.openTask("0_0", plans);
-    expect(again.discarded).toMatch(new RegExp(`discarded: LMDB has found it inconsistent \\(${name}\\)\\.$`));
-    expect(entriesOf(again.store("b"))).toEqual([]);
+    expect(await reopened(() => undefined)).toBeUndefined();
+    // In the table, the row's checksum follows its key. In the index, its rowid 11 does, and only SQLite's check reads that entry.
+    const inIndex = "key 1010\x0b";
+    const damage = () =>
+      writeFileSync(file, readFileSync(file, "latin1").replaceAll(inIndex, "key 101x\x0b"), "latin1");
+    expect(await reopened(damage)).toContain("SQLite has found it inconsistent");
     await directory.close();
   });
 
-  it("discards a file in which LMDB fails while the task is opened", async () => {
+  function failNextTransaction(errcode: number, message: string): void {
+    const spy = jest.spyOn(Connection.prototype, "transact").mockImplementation(() => {
+      spy.mockRestore();
+      throw Object.assign(new Error(message), { code: "ERR_SQLITE_ERROR", errcode });
+    });
+  }
+
+  it("discards a file that a write finds inconsistent, without blaming the disk", async () => {
     const directory = await open(copy().path);
-    failNextTransaction(-30798, "MDB_NOTFOUND");
     const state = await directory.openTask("0_0", plans);
-    expect([state.discarded, state.offsets().size]).toEqual([expect.stringContaining("MDB_NOTFOUND"), 0]);
+    failNextTransaction(779, "malformed index");
+    expect(() => state.commit(offsetOf("a", 2000))).toThrow(expect.objectContaining({ code: "DAMAGED" }));
+    await state.close();
+    const again = await directory.openTask("0_0", plans);
+    expect(again.discarded).toMatch(/discarded: SQLite has found it inconsistent \(malformed index\)\.$/);
+    expect(entriesOf(again.store("b"))).toEqual([]);
     await directory.close();
   });
 
   it("keeps a file through repeated errors of the operating system", async () => {
     const directory = await open(copy().path);
     for (let attempt = 0; attempt < 3; attempt++) {
-      failNextTransaction(constants.errno.ENOSPC, "No space left on device");
-      await expect(directory.openTask("0_0", plans)).rejects.toThrow("Check the free space");
+      const state = await directory.openTask("0_0", plans);
+      failNextTransaction(13, "database or disk is full");
+      expect(() => state.commit(offsetOf("a", 2000))).toThrow("Check the free space");
+      await state.close();
     }
     expect(entriesOf((await directory.openTask("0_0", plans)).store("b"))).toEqual(expected);
     await directory.close();
@@ -201,7 +231,7 @@ describe("damage", () => {
 
   it.each<[string, (files: Files) => void]>([
     ["deleted", ({ path }) => rmSync(join(path, "app"), { recursive: true })],
-    ["truncated", ({ file }) => truncateSync(file, 8192)],
+    ["truncated", ({ file }) => truncateSync(file, PAGE_BYTES)],
     ["overwritten", ({ file }) => writeFileSync(file, readFileSync(file, "latin1").replaceAll("vvv", "www"), "latin1")],
   ])("reports state that is %s while its task is open, and then starts empty", async (_name, damage) => {
     const files = copy();

@@ -2,18 +2,18 @@
 import { SeededRandom } from "@moldau/base";
 import type { ByteStore, KeyRange } from "@moldau/topology";
 import { openStateDirectory } from "./directory/state-directory";
-import { SHORT_KEY_BYTES_MAX } from "./lmdb/entry-format";
 import { MemoryStore } from "./stores/memory-store";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories, textOf } from "./testing/fixtures";
 
 type Model = Map<string, string>;
 
 const newDirectory = temporaryDirectories();
-const LONG = "a".repeat(SHORT_KEY_BYTES_MAX - 1);
+/** Five of these overflow a page of the index. */
+const LONG = "a".repeat(1023);
 
 function randomKey(random: SeededRandom): string {
   const start = random.chance(0.85) ? "" : random.pick([LONG, `${LONG}a`, `${LONG}\xff`, LONG.repeat(5)]);
-  return start + Array.from({ length: random.below(6) }, () => random.pick(["\0", "a", "b", "\x80", "\xff"])).join("");
+  return start + Array.from({ length: random.below(6) }, () => random.pick(["\0", "1", "a", "\x80", "\xff"])).join("");
 }
 
 function randomRange(random: SeededRandom): KeyRange {
@@ -129,6 +129,8 @@ describe.each(seeds)("a task's store behaves like a sorted map with commits (see
         expect([state.discarded, state.offsets()]).toEqual([undefined, offsetOf("s", offset)]);
         model = new Map(committed);
       }
+      // The count is exact while the overlay is empty.
+      if (action < 52 && "changelog" in overrides) expect(state.store("s").approximateCount()).toBe(model.size);
     }
     expect(entriesOf(state.store("other"))).toEqual([["a", "kept"]]);
     await directory.close();
@@ -158,5 +160,21 @@ it("deletes an expired range from the file, unless that is rolled back or the ra
   expect(keysAfter("d")).toBe("abcde");
   expire();
   expect(keysAfter("a")).toBe("ae");
+  await directory.close();
+});
+
+it("deletes a large expired range over several writes", async () => {
+  const directory = await openStateDirectory({ path: newDirectory(), applicationId: "app" });
+  const state = await directory.openTask("0_0", [storePlan("s", { changelog: undefined })]);
+  const store = state.store("s");
+  for (let key = 0; key < 15_000; key++) store.put(`a${key}`, Buffer.from("value"));
+  state.commit(new Map());
+  store.expire!({ from: "a", to: "b" });
+  const counts = [1, 2].map(() => {
+    store.put("b", Buffer.from("value"));
+    state.commit(new Map());
+    return [store.approximateCount(), entriesOf(store).length].join();
+  });
+  expect(counts).toEqual(["4999,4999", "1,1"]);
   await directory.close();
 });

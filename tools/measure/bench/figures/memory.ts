@@ -1,4 +1,4 @@
-// Memory is a process's anonymous memory. Its resident set would also count mapped files, such as its program, LMDB's state files and
+// Memory is a process's anonymous memory. Its resident set would also count mapped files, such as its program, state files and
 // Kafka's indexes. Those are page cache, which the kernel reclaims and which a process that reads its files does not show.
 import { readFileSync } from "node:fs";
 

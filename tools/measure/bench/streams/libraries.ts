@@ -29,7 +29,7 @@ export async function buildMoldau(profiles: Profiles | undefined): Promise<Libra
     target: "node26",
     conditions: ["@moldau/source"],
     supported: { "dynamic-import": false },
-    external: ["lmdb", "koffi", "snappy", "@opentelemetry/api"],
+    external: ["koffi", "snappy", "@opentelemetry/api"],
     logLevel: "error",
   });
   const hooks = { cpu: "../cpu-profile.cjs", allocation: "allocation-profile.cjs" };

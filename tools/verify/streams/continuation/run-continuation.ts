@@ -78,7 +78,7 @@ async function buildRelease(root: string): Promise<Predecessor> {
     conditions: ["@moldau/source"],
     alias: { "@moldau/streams": entryOf(tree, "streams") },
     supported: { "dynamic-import": false },
-    external: ["lmdb", "koffi", "snappy", "@opentelemetry/api"],
+    external: ["koffi", "snappy", "@opentelemetry/api"],
     logLevel: "error",
   });
   return { name: LAST_RELEASE, command: process.execPath, argsOf: (...args) => [outfile, ...args], leavesState: true };

@@ -41,7 +41,7 @@ export async function unmountAll(): Promise<void> {
 
 function filesOf(task: StoredTask): TaskFiles {
   const tables = new Map<string, MemoryStore>();
-  const files: Pick<TaskFiles, "offsets" | "store" | "write" | "writeInParts" | "clear" | "close"> = {
+  const files: Pick<TaskFiles, "offsets" | "store" | "write" | "deleteFirst" | "clear" | "close"> = {
     offsets: task.offsets,
     store(name) {
       const table = new MemoryStore();
@@ -61,7 +61,11 @@ function filesOf(task: StoredTask): TaskFiles {
       }
       files.offsets = task.offsets = offsets;
     },
-    writeInParts: (name, changes) => files.write(new Map([[name, changes]]), task.offsets),
+    deleteFirst(name, range, countMax) {
+      const keys = Array.from(tables.get(name)!.range(range), ([key]) => key);
+      files.write(new Map([[name, keys.slice(0, countMax).map((key) => [key, null] as const)]]), task.offsets);
+      return { from: range.from, to: keys[countMax] ?? range.to };
+    },
     clear(name) {
       const deletions = [...task.stores.get(name)!.keys()].map((key) => [key, null] as const);
       files.write(new Map([[name, deletions]]), new Map([...task.offsets].filter(([store]) => store !== name)));

@@ -12,7 +12,7 @@ import { lastCommitOf, openTask } from "./task";
 import { changesOf, type Commit, commitsOf, STORES, type Workload } from "./workload";
 import type { WriterOptions } from "./writer";
 
-/** The processes take turns. A file that stays open reaches states of LMDB's allocator that a reopened one does not. */
+/** The processes take turns. A file that stays open reuses its journal and its cache of pages, unlike a reopened one. */
 const REOPEN_CHANCES = [1, 0, 0.5, 0.02];
 
 /** Lets `processes` writers run one after another, and compares the stores with the model after each. Throws at a difference. */
@@ -31,7 +31,7 @@ export async function runWorkload(workload: Workload, processes: number, log: (l
       const options = { path, workload, lastCommit: isKilled ? commits.length : target, reopenChance };
       const reported = await runWriter(program, options, isKilled ? beforeLargeCommit(commits, target) : Infinity);
       const entries = await stored.compare(reported);
-      const sizeMb = (statSync(join(path, "app/0_0.mdb")).size / 1e6).toFixed();
+      const sizeMb = (statSync(join(path, "app/0_0.sqlite")).size / 1e6).toFixed();
       log(
         `${isKilled ? "Killed" : "Closed"} at commit ${stored.commit} of ${commits.length}: ${entries} entries are equal, in ${sizeMb} MB.`,
       );
@@ -42,7 +42,7 @@ export async function runWorkload(workload: Workload, processes: number, log: (l
   }
 }
 
-/** A kill after this commit is likely to interrupt a journal. */
+/** A kill after this commit is likely to interrupt a transaction that has already changed the file. */
 function beforeLargeCommit(commits: readonly Commit[], from: number): number {
   return (commits.find(({ number, size }) => number > from && size > 1000)?.number ?? commits.length) - 1;
 }

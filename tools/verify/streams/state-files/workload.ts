@@ -42,7 +42,7 @@ export function commitsOf({ seed, keys }: Workload): Commit[] {
   const commits: Commit[] = [];
   for (let created = 0; created < keys;) {
     const kind = created === 0 ? "insert" : random.pick(KINDS);
-    // Most commits are one transaction of LMDB, whose list of freed pages may fill half a leaf. The others go through the journal.
+    // Most commits fit SQLite's cache of pages. The others write to the file before their transaction ends.
     const size = 1 + random.below(random.chance(0.98) ? 256 : 1 + random.below(20_000));
     const sizeMax = kind === "insert" ? keys - created : created;
     const commit = { number: commits.length + 1, kind, created, size: Math.min(size, sizeMax) };

@@ -2,7 +2,7 @@
 import { writeSync } from "node:fs";
 import { SeededRandom } from "@moldau/base";
 import { openStateDirectory } from "@moldau/state-store";
-import { openFiles } from "../../../../libs/streams/state-store/src/lmdb/open-files";
+import { openFiles } from "../../../../libs/streams/state-store/src/sqlite/open-files";
 import { offsetOf } from "../../../../libs/streams/state-store/src/testing/fixtures";
 import { lastCommitOf, openTask } from "./task";
 import { changesOf, commitsOf, keyOf, storeOf, STORES, valueOf, type Workload } from "./workload";

@@ -415,7 +415,7 @@ export class GraphOwner {
   private scratch(name: keyof typeof SHARES): ScratchStore {
     // On disk, the graph's share is only a cache of writes.
     return new ScratchStore({
-      path: join(this.directory, `${name}.mdb`),
+      path: join(this.directory, `${name}.sqlite`),
       bytesMax: (SHARES[name] * this.budgetBytes) / (name === "graph" ? 2 : 1),
     });
   }

@@ -1,8 +1,7 @@
-import { readdirSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { foldCase, isReservedOnWindows } from "@moldau/disk";
-import { loadLmdb } from "../lmdb/load-lmdb";
-import { OPEN_FILES_MAX } from "../lmdb/open-files";
+import { OPEN_FILES_MAX } from "../sqlite/open-files";
 import { entriesOf, offsetOf, storePlan, temporaryDirectories } from "../testing/fixtures";
 import { fileNameOf } from "./file-name";
 import { openStateDirectory } from "./state-directory";
@@ -51,16 +50,43 @@ it("rejects a store with another layout, and keeps its state", async () => {
 it("rejects a later format, and a path that is a file", async () => {
   const path = newDirectory();
   await (await open(path)).close();
-  writeFileSync(join(path, "app/process.json"), '{"version":2}');
+  writeFileSync(join(path, "app/process.json"), '{"version":3}');
   await expect(open(path)).rejects.toMatchObject({ code: "FORMAT" });
   await expect(open(join(path, "app/process.json"))).rejects.toMatchObject({ code: "IO" });
 });
 
-it("names the remedy if LMDB cannot be loaded", () => {
-  const load = (): never => {
-    throw new Error("No native build was found");
-  };
-  expect(() => loadLmdb(load)).toThrow(/No native build was found.*set storage to "memory"/);
+it("needs SQLite only for a store on disk, and names the remedy without it", async () => {
+  const directory = await open(newDirectory());
+  const load = jest.spyOn(process, "getBuiltinModule").mockReturnValue(undefined);
+  try {
+    (await directory.openTask("0_0", [storePlan("s", { storage: "memory" })])).commit(offsetOf("s", 1));
+    await expect(directory.openTask("1_0", [storePlan("s")])).rejects.toThrow(/node:sqlite.*set storage to "memory"/);
+  } finally {
+    load.mockRestore();
+    await directory.close();
+  }
+});
+
+it("raises the format version only for a store on disk that no changelog can restore", async () => {
+  const directory = await open(newDirectory());
+  const metadata = () => JSON.parse(readFileSync(join(directory.path, "process.json"), "utf8"));
+  await directory.openTask("0_0", [storePlan("a"), storePlan("b", { changelog: undefined, storage: "memory" })]);
+  expect(metadata()).toEqual({ version: 1, processId: directory.processId });
+  await directory.openTask("1_0", [storePlan("c", { changelog: undefined })]);
+  expect(metadata()).toEqual({ version: 2, processId: directory.processId });
+  await directory.close();
+});
+
+it("leaves a closed task as a private file without a journal", async () => {
+  const directory = await open(newDirectory());
+  const state = await directory.openTask("0_0", [storePlan("s", { changelog: undefined })]);
+  for (const offset of [1, 2]) {
+    state.store("s").put("k", Buffer.from("v"));
+    state.commit(offsetOf("s", offset));
+  }
+  await directory.close();
+  expect(readdirSync(directory.path).filter((name) => name.startsWith("0_0"))).toEqual(["0_0.sqlite", "0_0.task.json"]);
+  if (process.platform !== "win32") expect(statSync(join(directory.path, "0_0.sqlite")).mode & 0o777).toBe(0o600);
 });
 
 it("gives ids distinct file names that every system accepts", () => {

@@ -41,7 +41,11 @@ export interface StateDirectory {
   close(): Promise<void>;
 }
 
-const FORMAT_VERSION = 1;
+/**
+ * Release 0.7 cannot read state files, and would start each task empty and restore it. It rejects version 2, which a directory gets
+ * when it first has a store without a changelog on disk, so that a rollback does not lose that store.
+ */
+const FORMAT_VERSION = { restorable: 1, irreplaceable: 2 };
 const METADATA_FILE = "process.json";
 const INPUTS_FILE = "inputs.json";
 
@@ -74,6 +78,7 @@ class LockedDirectory implements StateDirectory {
   /** The last operation on each task's files. Operations on one task run in order. */
   readonly #operations = new Map<string, Promise<unknown>>();
   #closing: Promise<void> | undefined;
+  #raisingVersion: Promise<void> | undefined;
   readonly #inputs = { wanted: "", written: "", writing: Promise.resolve() };
 
   constructor(
@@ -105,6 +110,7 @@ class LockedDirectory implements StateDirectory {
       const inMemory = stores.filter((store) => (store.storage ?? this.options.storage) === "memory");
       const onDisk = stores.filter((store) => !inMemory.includes(store));
       if (onDisk.length > 0) await mkdir(this.path, { recursive: true, mode: 0o700 });
+      await this.#protect(onDisk);
       const files = onDisk.length > 0 ? await TaskFiles.open(location, onDisk) : undefined;
       const state = new OpenTaskState({ inMemory, onDisk }, files, () => this.#open.delete(taskId));
       this.#open.set(taskId, state);
@@ -121,6 +127,7 @@ class LockedDirectory implements StateDirectory {
     const onDisk = subtopologies.map(({ id, stores }) => {
       return { id, stores: stores.filter(({ storage = this.options.storage }) => storage !== "memory") };
     });
+    await this.#protect(onDisk.flatMap(({ stores }) => stores));
     await relocateStores({ directory: this.path, boot: this.boot }, await this.tasks(), onDisk).catch(
       (error: unknown) => {
         throw ioError(this.path, error);
@@ -162,6 +169,16 @@ class LockedDirectory implements StateDirectory {
     for (const result of results) if (result.status === "rejected") throw result.reason;
   }
 
+  /** Raises the format version if one of the stores could not be restored. */
+  async #protect(onDisk: readonly StorePlan[]): Promise<void> {
+    if (onDisk.every(({ changelog }) => changelog)) return;
+    const metadata = { version: FORMAT_VERSION.irreplaceable, processId: this.processId };
+    await (this.#raisingVersion ??= writeMetadata(this.path, metadata).catch((error: unknown) => {
+      this.#raisingVersion = undefined;
+      throw ioError(this.path, error);
+    }));
+  }
+
   async #withClosedTask<T>(taskId: string, operation: (location: TaskLocation) => Promise<T>): Promise<T> {
     if (this.#closing) throw new TypeError(`The state directory ${this.path} is closed.`);
     const run = (): Promise<T> => {
@@ -187,17 +204,21 @@ class LockedDirectory implements StateDirectory {
 async function readProcessId(directory: string): Promise<string> {
   const path = join(directory, METADATA_FILE);
   const stored = (await readJson(path)) as { version?: unknown; processId?: unknown } | null;
-  if (typeof stored?.version === "number" && stored.version > FORMAT_VERSION) {
+  if (typeof stored?.version === "number" && stored.version > FORMAT_VERSION.irreplaceable) {
     throw new StateStoreError(
       "FORMAT",
-      `The state directory ${directory} has format version ${stored.version}, but this release reads version ${FORMAT_VERSION}. ` +
+      `The state directory ${directory} has format version ${stored.version}, but this release reads version ${FORMAT_VERSION.irreplaceable}. ` +
         "Upgrade, or delete the directory to restore the state from the changelogs.",
     );
   }
   if (typeof stored?.processId === "string" && /^[0-9a-f-]{36}$/.test(stored.processId)) return stored.processId;
   const processId = randomUUID();
-  await replaceFile(nodeDisk, path, `${JSON.stringify({ version: FORMAT_VERSION, processId })}\n`);
+  await writeMetadata(directory, { version: FORMAT_VERSION.restorable, processId });
   return processId;
+}
+
+function writeMetadata(directory: string, metadata: { version: number; processId: string }): Promise<void> {
+  return replaceFile(nodeDisk, join(directory, METADATA_FILE), `${JSON.stringify(metadata)}\n`);
 }
 
 /** Returns null if the file is missing or damaged. */

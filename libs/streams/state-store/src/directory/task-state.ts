@@ -4,10 +4,10 @@
 
 import type { ByteStore, StorePlan } from "@moldau/topology";
 import { type ChangelogOffsets, filterOffsets, mergeOffsets } from "../offsets";
-import { openFiles } from "../lmdb/open-files";
+import { openFiles } from "../sqlite/open-files";
 import type { StateStoreError } from "../state-store-error";
 import { MirroredTable } from "../stores/mirrored-table";
-import { type ByteSnapshot, type Change, OverlayStore } from "../stores/overlay-store";
+import { type ByteSnapshot, OverlayStore } from "../stores/overlay-store";
 import type { TaskFiles } from "./task-files";
 import { writePolicyOf } from "./write-policy";
 
@@ -183,16 +183,10 @@ export class OpenTaskState implements TaskState {
   /** Deletes up to `countMax` expired entries of a store. The file must hold the commit that has let the entries expire. */
   #deleteExpired(name: string, countMax: number): void {
     const store = this.store(name);
-    const table = this.#tables.get(name)!;
     if (!store.expired) return;
-    const deletions: Change[] = [];
-    for (const [key] of table.range({ ...store.expired, needsValues: false })) {
-      deletions.push([key, null]);
-      if (deletions.length === countMax) break;
-    }
-    this.#files!.writeInParts(name, deletions);
-    table.onWritten(deletions);
-    if (deletions.length < countMax) store.expired = undefined;
+    const deleted = this.#files!.deleteFirst(name, store.expired, countMax);
+    this.#tables.get(name)!.onDeleted(deleted);
+    if (deleted.to === store.expired.to) store.expired = undefined;
   }
 
   /** The random part keeps many tasks from writing in the same commit. */

@@ -1,6 +1,6 @@
-// Writes to a task's LMDB file are not synced. They survive the end of the process, but a power failure can leave any mixture of old and
+// Writes to a task's state file are not synced. They survive the end of the process, but a power failure can leave any mixture of old and
 // new pages. The status file tells these cases apart: before the first write it durably names the current boot of the operating system,
-// and when the task is closed, the LMDB file is synced and the boot is removed. A file that was open in another boot is discarded.
+// and when the task is closed, the state file is synced and the boot is removed. A file that was open in another boot is discarded.
 import { closeSync, fstatSync, openSync, writeSync } from "node:fs";
 import { uptime } from "node:os";
 import { isMissing, nodeDisk, readText } from "@moldau/disk";
@@ -17,11 +17,9 @@ export interface TaskStatus {
   readonly taskId: string;
   /** The boot in which the task was opened. Absent if the task was closed. */
   readonly openIn?: Boot | undefined;
-  /** A copy for the assignor, which must not wait until the LMDB file is verified. */
+  /** A copy for the assignor, which must not wait until the state file is verified. */
   readonly offsets: ChangelogOffsets;
-  /** How many processes in a row have ended during a write to the LMDB file. It counts the write that is in progress. */
-  readonly interruptedWrites?: number | undefined;
-  /** What was found to be wrong with the LMDB file while the task was open. */
+  /** What was found to be wrong with the state file while the task was open. */
   readonly damage?: string | undefined;
 }
 
@@ -29,7 +27,7 @@ export async function currentBoot(): Promise<Boot> {
   return (await nodeDisk.bootId()) || Math.round(Date.now() - uptime() * 1000);
 }
 
-/** Whether all writes to the task's LMDB file are still there. */
+/** Whether all writes to the task's state file are still there. */
 export function isComplete({ openIn }: TaskStatus, boot: Boot): boolean {
   if (typeof openIn === "number" && typeof boot === "number") return Math.abs(openIn - boot) < BOOT_TIME_TOLERANCE_MS;
   return openIn === undefined || openIn === boot;

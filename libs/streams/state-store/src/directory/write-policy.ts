@@ -1,6 +1,6 @@
-// When committed changes are written to a task's file. LMDB copies a page of 4 KiB for each changed key, so changes
+// When committed changes are written to a task's file. SQLite writes a page twice for each changed key, so changes
 // collect in memory, where later writes replace earlier ones. The changelog has them in the meantime.
-import { OPEN_FILES_MAX } from "../lmdb/open-files";
+import { OPEN_FILES_MAX } from "../sqlite/open-files";
 
 export interface WritePolicy {
   /** Whether there are more files than can be open at once. */

@@ -9,7 +9,7 @@ const compare = (a: string, b: string): number => Buffer.compare(Buffer.from(a),
 
 it.each([Infinity, 20_000, 0])("behaves as a sorted map with %d bytes on the heap, and leaves no file", (bytesMax) => {
   const folder = mkdtempSync(join(tmpdir(), "moldau-scratch-"));
-  const store = new ScratchStore({ path: join(folder, "store.mdb"), bytesMax });
+  const store = new ScratchStore({ path: join(folder, "store.sqlite"), bytesMax });
   const [random, model] = [new SeededRandom(1), new Map<string, string>()];
   const drawText = () => Array.from({ length: random.below(4) }, () => random.pick(PARTS)).join("");
   try {
@@ -26,7 +26,7 @@ it.each([Infinity, 20_000, 0])("behaves as a sorted map with %d bytes on the hea
         keys.slice(0, limit).map((each) => ({ key: each, value: model.get(each) })),
       );
     }
-    expect(readdirSync(folder).length > 0).toBe(bytesMax < Infinity);
+    expect(readdirSync(folder)).toEqual(bytesMax < Infinity ? ["store.sqlite"] : []);
     store.close();
     expect(readdirSync(folder)).toEqual([]);
   } finally {

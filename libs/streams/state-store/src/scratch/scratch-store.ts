@@ -1,12 +1,10 @@
-// An ordered map of strings that outlives no process. It stays on the heap up to a limit, and beyond it continues in an LMDB file.
-// Nothing is restored from that file, so its writes need neither a journal nor an order.
-import { mkdirSync, rmSync } from "node:fs";
+// An ordered map of strings that outlives no process. It stays on the heap up to a limit, and beyond it continues in a file.
+// Nothing is restored from that file, so its writes need not be atomic.
+import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Write } from "../lmdb/journal";
-import { LmdbFile } from "../lmdb/lmdb-file";
-import { loadLmdb } from "../lmdb/load-lmdb";
+import { removeSqliteFile, SqliteFile } from "../sqlite/sqlite-file";
 import { OrderedMap } from "../stores/ordered-map";
-import type { ReadableStore } from "../stores/overlay-store";
+import type { Change, ReadableStore } from "../stores/overlay-store";
 
 export interface ScratchEntry {
   readonly key: string;
@@ -32,7 +30,7 @@ export class ScratchStore {
   readonly #path: string;
   readonly #bytesMax: number;
   #bytes = 0;
-  #disk: { readonly file: LmdbFile; readonly table: ReadableStore } | undefined;
+  #disk: { readonly file: SqliteFile; readonly table: ReadableStore } | undefined;
   #isClosed = false;
 
   /** A file at `path` is replaced. */
@@ -93,18 +91,18 @@ export class ScratchStore {
     this.#unwritten.clear();
     if (!this.#disk) return;
     this.#disk.file.close();
-    this.#removeFile();
+    removeSqliteFile(this.#path);
   }
 
   #write(): void {
     const { file } = (this.#disk ??= this.#createFile());
     const keys = this.#unwritten.sortedKeys();
     for (let start = 0; start < keys.length; start += WRITES_IN_PART) {
-      const writes = keys.slice(start, start + WRITES_IN_PART).map((key): Write => {
+      const changes = keys.slice(start, start + WRITES_IN_PART).map((key): Change => {
         const value = this.#unwritten.get(key)!;
-        return [TABLE, key, value === null ? null : Buffer.from(value)];
+        return [key, value === null ? null : Buffer.from(value)];
       });
-      file.writeInParts(writes);
+      file.write([[TABLE, changes]]);
     }
     this.#unwritten.clear();
     this.#bytes = 0;
@@ -112,13 +110,9 @@ export class ScratchStore {
 
   #createFile() {
     mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
-    this.#removeFile();
-    const file = new LmdbFile(loadLmdb(), this.#path, TABLE);
+    removeSqliteFile(this.#path);
+    const file = new SqliteFile(this.#path, { isAtomic: false });
     return { file, table: file.table(TABLE) };
-  }
-
-  #removeFile(): void {
-    for (const path of [this.#path, `${this.#path}-lock`]) rmSync(path, { force: true });
   }
 }
 

@@ -1,7 +1,7 @@
 import type { KeyRange, StoreKey } from "@moldau/topology";
 import { KeyFilter } from "./key-filter";
 import { MemoryStore } from "./memory-store";
-import { type Change, type Entry, type ReadableStore, sizeOf } from "./overlay-store";
+import { type Bounds, type Change, type Entry, type ReadableStore, sizeOf } from "./overlay-store";
 
 /** A first write of this size begins a bulk load, in which most lookups are for absent keys. */
 const BULK_KEYS_MIN = 1000;
@@ -49,6 +49,11 @@ export class MirroredTable implements ReadableStore {
     if (this.#filter) for (const { 0: key, 1: value } of changes) if (value) this.#filter.add(key);
     if (this.#filter?.isFull) this.#filter = null;
     this.#mirror(changes);
+  }
+
+  /** Updates the in-memory copy after a range has been deleted from the table. */
+  onDeleted(range: Bounds): void {
+    if (this.#copy) this.#mirror(Array.from(this.#copy.range(range), ([key]): Change => [key, null]));
   }
 
   /** Drops the in-memory copy and the key filter after the table has been emptied. */

@@ -7,7 +7,7 @@ export type ReadableStore = Pick<ByteStore, "get" | "range" | "approximateCount"
 /** Null deletes the key. */
 export type Change = readonly [key: StoreKey, value: Uint8Array | null];
 
-interface Bounds {
+export interface Bounds {
   readonly from: StoreKey;
   readonly to: StoreKey;
 }

@@ -3,10 +3,10 @@ export interface OpenFile {
   release(): void;
 }
 
-/** An open file takes three descriptors, and about 3 MiB for LMDB's lists of pages. */
+/** An open file takes two descriptors, and up to 2 MiB for its cache of pages. */
 export const OPEN_FILES_MAX = 32;
 
-/** Limits the number of LMDB files that are open at once. */
+/** Limits the number of state files that are open at once. */
 export class OpenFiles {
   countMax = OPEN_FILES_MAX;
   readonly #files = new Set<OpenFile>();
