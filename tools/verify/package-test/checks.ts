@@ -11,7 +11,7 @@ export interface Check {
 }
 
 const PACKAGES_MAX = 30;
-const SIZE_MB_MAX = 60;
+const SIZE_MB_MAX = 40;
 /** Both are several times what is measured on a machine at rest. */
 const START_RATIO_MAX = 80;
 const COMMAND_RATIO_MAX = 15;
