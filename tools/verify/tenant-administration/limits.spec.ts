@@ -187,9 +187,8 @@ it("restores a tenant's backup, and that of a former cluster, into a tenant", as
   expect(await cluster.moldau("bounded", `restore ${own} --dry-run`)).toMatch(/^1 .*'bounded'.*unlimited retention/);
 });
 
-it("binds a strict tenant by the cluster's DENY, quota and policy", async () => {
+it("binds a tenant by the cluster's DENY, quota and policy", async () => {
   await createTenant("strict", {});
-  expect(await cluster.moldau("admin", "tenant alter strict --strict")).toMatch(/^0 /);
   const configs = { "retention.ms": { max: 86_400_000 } };
   await root.policies({ action: "set", policy: { name: "day", tenant: "strict", configs } });
   await root.alterClientQuotas({ user: "strict" }, { producer_byte_rate: 1e7 });

@@ -42,7 +42,7 @@ beforeAll(async () => {
   cluster = await startSecuredCluster("--no-registry", "--no-rest", "--no-sql", "--no-connect");
   root = createAdmin(cluster.root);
   for (const name of ["greedy", "quiet"]) {
-    await root.createTenant(name, { isStrict: true });
+    await root.createTenant(name);
     await root.assignTenantUser(name, `User:${name}`, { admin: true });
     await root.alterUserScramCredentials([{ user: name, mechanism: "SCRAM-SHA-512", password: PASSWORD }]);
     for (const gateway of cluster.bootstrap) {

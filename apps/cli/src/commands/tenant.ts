@@ -18,10 +18,7 @@ export function tenantCommands(program: Command, session: Session): void {
     parent.command(name).description(description).addHelpText("after", examples(shown));
   addLimitOptions(
     command("create <tenant>", "create a tenant, whose users see an empty cluster", [
-      [
-        "moldau tenant create shop --strict --max-partitions 500 --max-stored-bytes 500GB",
-        "its topics are stored as shop.NAME",
-      ],
+      ["moldau tenant create shop --max-partitions 500 --max-stored-bytes 500GB", "its topics are stored as shop.NAME"],
       ["moldau user create ada --tenant shop --tenant-admin", "then its administrator"],
       ["moldau tenant create billing --prefix fin-", "a team whose topics and groups begin with fin-"],
     ]),
@@ -41,14 +38,13 @@ export function tenantCommands(program: Command, session: Session): void {
     command("alter <tenant>", "change a tenant's limits; what it has already remains", [
       ["moldau tenant alter shop --max-connections 200 --produce-rate unlimited", "the other limits are unchanged"],
     ]),
-  )
-    .option("--no-strict", "undo --strict")
-    .action((name: string, options: LimitOptions) => alter(session, name, options));
+  ).action((name: string, options: LimitOptions) => alter(session, name, options));
   command("assign <tenant> <user>", "add a user to a tenant, or change whether it is an administrator", [
     ["moldau tenant assign shop CN=checkout", "the subject of a client certificate"],
     ["moldau tenant assign shop ada@example.com --admin", "the subject of an OAuth token"],
   ])
     .option("--admin", "the user manages the tenant's topics, users, ACLs and quotas")
+    .option("--adopt-users", "confirm that the user loses its permissions outside the tenant")
     .option("--dry-run", "only list the user's clients, which will have to omit the prefix")
     .action((name: string, user: string, options: AssignOptions) => assign(session, { name, user }, options));
   command(
@@ -75,7 +71,7 @@ export function tenantCommands(program: Command, session: Session): void {
 }
 
 type CreateOptions = LimitOptions & { prefix?: string; adoptUsers?: boolean; dryRun?: boolean };
-type AssignOptions = { admin?: boolean; dryRun?: boolean };
+type AssignOptions = { admin?: boolean; adoptUsers?: boolean; dryRun?: boolean };
 type DeleteOptions = { deleteTopics?: boolean; keepTopics?: boolean };
 
 function principalOf(user: string): string {
@@ -89,13 +85,13 @@ async function existing(admin: Admin, name: string): Promise<TenantDescription> 
 }
 
 async function create(session: Session, name: string, options: CreateOptions): Promise<void> {
-  const { prefix, adoptUsers, dryRun, strict: isStrict } = options;
+  const { prefix, adoptUsers, dryRun } = options;
   const limits = limitChangesOf(options);
   const { tenant, impact } = await session.withAdmin(async (admin) => {
-    const impact = await admin.previewTenantChange({ action: "create", name, prefix, adoptUsers, limits, isStrict });
+    const impact = await admin.previewTenantChange({ action: "create", name, prefix, adoptUsers, limits });
     await noteImpact(session, impact);
     if (dryRun) return { impact };
-    await admin.createTenant(name, { prefix, adoptUsers, limits, isStrict });
+    await admin.createTenant(name, { prefix, adoptUsers, limits });
     return { impact, tenant: await admin.describeTenant(name) };
   });
   const topics = tenant?.topics ?? impact?.topics.length;
@@ -113,12 +109,13 @@ async function assign(
   { name, user }: { name: string; user: string },
   options: AssignOptions,
 ): Promise<void> {
-  const { admin: isAdmin = false, dryRun } = options;
+  const { admin: isAdmin = false, adoptUsers, dryRun } = options;
   const principal = principalOf(user);
   const impact = await session.withAdmin(async (admin) => {
-    const impact = await admin.previewTenantChange({ action: "assign", name, principal, admin: isAdmin });
+    const impact = await admin.previewTenantChange({ action: "assign", name, principal, admin: isAdmin, adoptUsers });
     await noteImpact(session, impact);
-    if (!dryRun) await admin.assignTenantUser(name, principal, { admin: isAdmin });
+    if (impact?.clients.length && !adoptUsers) rejectLostTopics(principal, impact, await existing(admin, name));
+    if (!dryRun) await admin.assignTenantUser(name, principal, { admin: isAdmin, adoptUsers });
     return impact;
   });
   await session.print({
@@ -126,6 +123,16 @@ async function assign(
     text: () =>
       `${principal} ${dryRun ? "would be" : "is"} ${isAdmin ? "an administrator" : "a user"} of tenant ${name}`,
   });
+}
+
+/** The controller checks the ACLs that name the user. Its clients may also use topics that are open to all users. */
+function rejectLostTopics(principal: string, { clients }: TenantImpact, { prefix }: TenantDescription): void {
+  const lost = new Set(clients.flatMap(({ topics }) => topics).filter((topic) => !topic.startsWith(prefix)));
+  if (lost.size === 0) return;
+  throw new CliError(
+    `the clients of ${principal} would lose their access to ${[...lost].join(", ")}, outside the prefix "${prefix}"; ` +
+      "offer the tenant the topics that they read (moldau offer create), and confirm with --adopt-users",
+  );
 }
 
 function affected(impact: TenantImpact | undefined): { impact?: TenantImpact } {
@@ -149,11 +156,9 @@ async function describe(session: Session, name: string | undefined): Promise<voi
 
 async function alter(session: Session, name: string, options: LimitOptions): Promise<void> {
   const limits = limitChangesOf(options);
-  const { strict: isStrict } = options;
-  if (Object.keys(limits).length === 0 && isStrict === undefined)
-    throw usageError("give a limit to change, such as --max-partitions 500");
-  await session.withAdmin((admin) => admin.alterTenant(name, limits, { isStrict }));
-  await session.print({ data: { tenant: name, limits, isStrict }, text: () => `changed the limits of tenant ${name}` });
+  if (Object.keys(limits).length === 0) throw usageError("give a limit to change, such as --max-partitions 500");
+  await session.withAdmin((admin) => admin.alterTenant(name, limits));
+  await session.print({ data: { tenant: name, limits }, text: () => `changed the limits of tenant ${name}` });
 }
 
 async function remove(session: Session, name: string, { deleteTopics, keepTopics }: DeleteOptions): Promise<void> {

@@ -1,10 +1,8 @@
 // Warns of ACLs that have less effect than their author expects, because of tenants. A tenant's users can use only the names
-// with its prefix, and its administrators are not bound by a DENY for all users unless the tenant is strict.
+// with its prefix.
 import type { Acl, Admin, TenantDescription } from "@moldau/client";
 import { resourceInWords } from "../access/describe-acl";
 import { visibleTenants } from "./visible-tenants";
-
-const NAMED_MAX = 5;
 
 export async function tenantWarnings(admin: Admin, acls: readonly Acl[]): Promise<string[]> {
   const all = await visibleTenants(admin);
@@ -15,17 +13,8 @@ export async function tenantWarnings(admin: Admin, acls: readonly Acl[]): Promis
 }
 
 function warningOf(acl: Acl, tenants: readonly TenantDescription[]): string | undefined {
-  const { principal, permission } = acl;
-  if (principal === "User:*") {
-    const unbound = tenants.filter((each) => permission === "deny" && !each.isStrict && reaches(acl, each));
-    if (unbound.length === 0) return undefined;
-    const names =
-      unbound
-        .slice(0, NAMED_MAX)
-        .map(({ name }) => name)
-        .join(", ") + (unbound.length > NAMED_MAX ? ", …" : "");
-    return `a DENY for all users has no effect on the administrators of a tenant that is not strict (${names}); see moldau tenant alter --strict`;
-  }
+  const { principal } = acl;
+  if (principal === "User:*") return undefined;
   const tenant = tenants.find(
     ({ users, prefix }) => principal.startsWith(`User:${prefix}`) || users.some((user) => user.principal === principal),
   );

@@ -59,8 +59,8 @@ const LIMITS: Readonly<Record<TenantLimit, LimitKind & { help: string }>> = {
   },
 };
 
-/** Commander's values: `strict`, and each limit under the name of its option. */
-export type LimitOptions = { strict?: boolean } & Record<string, unknown>;
+/** Commander's values: each limit under the name of its option. */
+export type LimitOptions = Record<string, unknown>;
 
 function optionOf(limit: TenantLimit): Option {
   const { argument, example, help } = LIMITS[limit];
@@ -71,7 +71,7 @@ function optionOf(limit: TenantLimit): Option {
 
 export function addLimitOptions(command: Command): Command {
   for (const limit of TENANT_LIMITS) command.addOption(optionOf(limit));
-  return command.option("--strict", "the cluster's quotas and DENY ACLs bind its administrators");
+  return command;
 }
 
 export function limitChangesOf(options: LimitOptions): TenantLimitChanges {
@@ -130,8 +130,8 @@ function roleOf(isAdmin: boolean): string {
   return isAdmin ? "administrator" : "user";
 }
 
-function limitRows({ limits, usage = {}, isStrict }: TenantDescription): string[][] {
-  const rows = TENANT_LIMITS.map((limit) => {
+function limitRows({ limits, usage = {} }: TenantDescription): string[][] {
+  return TENANT_LIMITS.map((limit) => {
     const [used, max] = [(usage as TenantDescription["limits"])[limit], limits[limit]];
     const usedText = limit === "storedBytes" ? bytes : String;
     return [
@@ -140,5 +140,4 @@ function limitRows({ limits, usage = {}, isStrict }: TenantDescription): string[
       max === undefined ? UNLIMITED : LIMITS[limit].text(max),
     ];
   });
-  return [...rows, ["--strict", "-", isStrict ? "yes" : "no"]];
 }

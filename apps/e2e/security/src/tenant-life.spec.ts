@@ -44,7 +44,6 @@ kind: KafkaTenant
 metadata: { name: shop }
 spec:
   limits: { partitions: 10, produceRate: 20000000, storedBytes: 5000000000 }
-  strict: true
   users: [{ name: ada, admin: true }, { name: bob }, { name: eve }]
 `;
 
@@ -119,8 +118,8 @@ function apply(site: Site, text: string, flags = "") {
 }
 
 async function tenancyOf({ admin }: Site) {
-  const tenants = (await admin.listTenants()).map(({ name, prefix, limits, isStrict, isDeleted, users }) => {
-    return { name, prefix, limits, isStrict, isDeleted, users: users.filter(({ isAssigned }) => isAssigned) };
+  const tenants = (await admin.listTenants()).map(({ name, prefix, limits, isDeleted, users }) => {
+    return { name, prefix, limits, isDeleted, users: users.filter(({ isAssigned }) => isAssigned) };
   });
   return { tenants, policies: (await admin.policies({ action: "describe" })).policies };
 }
@@ -172,7 +171,6 @@ it("applies, compares and prunes them", async () => {
   expect((await tenancyOf(origin)).tenants).toMatchObject([
     {
       limits: { partitions: 10, storedBytes: 5e9 },
-      isStrict: true,
       users: [{ admin: true }, { admin: false }, { principal: "User:eve", isBlocked: true }],
     },
   ]);

@@ -33,10 +33,7 @@ export interface Grant {
   readonly connectors?: boolean;
   readonly sql?: boolean;
   /** The namespace is the tenant with its name. The fields are those of a KafkaTenant. */
-  readonly tenant?:
-    | true
-    | false
-    | { readonly limits?: object; readonly adoptUsers?: boolean; readonly strict?: boolean };
+  readonly tenant?: boolean | { readonly limits?: object; readonly adoptUsers?: boolean };
 }
 
 export interface LabelSelector {

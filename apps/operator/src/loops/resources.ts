@@ -117,7 +117,8 @@ async function applyResources(
   const cluster = await clusterOf(context);
   if (!settings.isSecured) return apply(documents, cluster);
   // The spec of the namespace's KafkaTenant is undefined if the namespace is not a tenant.
-  const spec = grant.tenant === true ? {} : grant.tenant || undefined;
+  const { limits, adoptUsers } = typeof grant.tenant === "object" ? grant.tenant : {};
+  const spec = grant.tenant ? { ...(limits && { limits }), ...(adoptUsers && { adoptUsers }) } : undefined;
   const isDeleted = pass.standing.state === "deleted";
   return applyNamespace({ name: namespace, spec, isDeleted, documents, unlistedKinds, cluster, memory, apply });
 }

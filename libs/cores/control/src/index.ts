@@ -36,6 +36,7 @@ export * from "./balancing/execute-plan";
 export * from "./balancing/move-progress";
 export { changeMirror } from "./mirrors/change-mirror";
 export { changeTenant } from "./tenants/change-tenant";
+export { restrictLenientTenants } from "./tenants/lenient-tenants";
 export { withGroupConfigLimit } from "./tenants/group-config-limit";
 export { policiesForMirror } from "./mirrors/mirrored-tenants";
 export { changePolicy, unknownPolicy } from "./policies/change-policy";

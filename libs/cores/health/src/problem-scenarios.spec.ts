@@ -419,7 +419,6 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
           {
             name: "shop",
             prefix: "shop.",
-            isStrict: true,
             limits: { partitions: 5, storedBytes: 5, groups: 5, transactionalIds: 5, users: 5, acls: 5 },
           },
         ],

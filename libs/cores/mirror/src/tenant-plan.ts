@@ -59,16 +59,12 @@ function isConflict(local: Tenant, atSource: Tenant, follows: boolean): boolean 
   return !follows && Boolean(local.isDeleted) !== Boolean(atSource.isDeleted);
 }
 
-function tenantChanges(
-  { name, prefix, limits, isStrict, isDeleted }: Tenant,
-  local: Tenant | undefined,
-): TenantChange[] {
+function tenantChanges({ name, prefix, limits, isDeleted }: Tenant, local: Tenant | undefined): TenantChange[] {
   if (local === undefined || (local.isDeleted && !isDeleted))
-    return [{ action: "create", name, prefix, limits, isStrict, isDeleted, adoptUsers: true }];
+    return [{ action: "create", name, prefix, limits, isDeleted, adoptUsers: true }];
   if (isDeleted) return local.isDeleted ? [] : [{ action: "delete", name, keepTopics: true }];
   const changed = TENANT_LIMITS.filter((limit) => limits[limit] !== local.limits[limit]);
   const values = Object.fromEntries(changed.map((limit) => [limit, limits[limit] ?? null]));
-  if (!isStrict !== !local.isStrict) return [{ action: "alter", name, limits: values, isStrict: isStrict === true }];
   return changed.length === 0 ? [] : [{ action: "alter", name, limits: values }];
 }
 
@@ -76,7 +72,7 @@ function memberChanges(image: Image, { name, users }: TenantDescription): Tenant
   return users.flatMap(({ principal, admin, isAssigned, isBlocked }) => {
     const local = tenantMembers.member.read(image, principal);
     const isSame = local?.tenant === name && local.admin === admin && !local.isBlocked === !isBlocked;
-    return isAssigned && !isSame ? [{ action: "assign", name, principal, admin, isBlocked }] : [];
+    return isAssigned && !isSame ? [{ action: "assign", name, principal, admin, isBlocked, adoptUsers: true }] : [];
   });
 }
 

@@ -96,10 +96,9 @@ export class AclIndex {
     return isCovered ? "denied" : "uncovered";
   }
 
-  /** Whether a DENY matches. With `isNamedOnly`, those for all users do not count. */
-  denies(who: Requester, operation: AclOperation, type: AclResourceType, name: string, isNamedOnly: boolean): boolean {
+  /** Whether a DENY matches. */
+  denies(who: Requester, operation: AclOperation, type: AclResourceType, name: string): boolean {
     for (const patterns of this.ofRequester(who)) {
-      if (isNamedOnly && patterns !== this.byPrincipal.get(who.principal)) continue;
       for (const acls of [...patterns.matching(keyOf(type, name)), patterns.get(keyOf(type, WILDCARD), false)]) {
         for (const acl of acls?.values() ?? [])
           if (acl.permissionType === AclPermission.DENY && isForHost(acl, who.host) && concerns(acl, operation))

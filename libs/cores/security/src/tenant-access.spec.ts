@@ -98,14 +98,12 @@ it("allows the users of a deleted tenant nothing", () => {
   expect(["ada", "shop.eve"].map((user) => allows(user, READ, TOPIC, "shop.orders", "shop"))).toEqual([false, false]);
 });
 
-it("binds an administrator by a DENY that names it, and in a strict tenant by those for all users", () => {
+it("binds an administrator by a DENY that names it, and by those for all users", () => {
   const denied = { "shop.a": "User:ada", "shop.b": "User:*", "shop.c": "Tenant:shop", "shop.d": "User:bob" };
   const { allows, apply } = accessWith(
     Object.entries(denied).map(([name, who]) => acl(who, TOPIC, name, AclPermission.DENY)),
   );
   const readable = () => Object.keys(denied).filter((name) => allows("ada", READ, TOPIC, name));
-  expect(readable()).toEqual(["shop.b", "shop.c", "shop.d"]);
-  apply(tenant.record({ name: "shop", prefix: "shop.", limits: {}, isStrict: true }, "shop"));
   expect(readable()).toEqual(["shop.d"]);
   apply(record("RemoveAccessControlEntryRecord", { id: `User:ada ${TOPIC} shop.a` }));
   expect(readable()).toEqual(["shop.a", "shop.d"]);

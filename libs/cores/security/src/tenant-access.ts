@@ -131,10 +131,7 @@ export class TenantAccess implements Access {
   }
 
   #denies(who: Requester, member: Membership, operation: AclOperation, type: AclResourceType, name: string): boolean {
-    // Unless the tenant is strict, its administrators are bound only by DENY entries that name them, and not by those for all
-    // users.
-    const isNamedOnly = member.admin && !member.isStrict;
-    return this.#currentDenials()?.denies(asMember(who, member), operation, type, name, isNamedOnly) === true;
+    return this.#currentDenials()?.denies(asMember(who, member), operation, type, name) === true;
   }
 
   /** Returns undefined while no ACL denies anything. */

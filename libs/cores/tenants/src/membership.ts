@@ -16,7 +16,6 @@ export interface Membership {
   readonly prefix: string;
   /** Whether the principal administers the tenant. */
   readonly admin: boolean;
-  readonly isStrict?: true;
   /** The tenant was deleted, so the principal may do nothing. Gateways close its connections. */
   readonly isBlocked?: true;
 }
@@ -78,14 +77,13 @@ export function tenantOf(image: Configs, principal: string): Membership | undefi
   const member = tenantMembers.member.read(image, principal);
   const tenant = member ? all.get(member.tenant) : tenantByUserName(image, principal);
   if (tenant === undefined) return undefined;
-  const { name, prefix, isStrict } = tenant;
+  const { name, prefix } = tenant;
   const isBlocked = tenant.isDeleted === true || member?.isBlocked === true;
   const admin = !isBlocked && member?.admin === true;
   const role = admin ? "admin" : "user";
   const key = `${isBlocked ? "blocked" : role} ${name}`;
   const { memberships } = indexOf(image);
-  if (!memberships.has(key))
-    memberships.set(key, { name, prefix, admin, ...(isStrict && { isStrict }), ...(isBlocked && { isBlocked }) });
+  if (!memberships.has(key)) memberships.set(key, { name, prefix, admin, ...(isBlocked && { isBlocked }) });
   return memberships.get(key);
 }
 

@@ -56,14 +56,13 @@ export function collidesWithPrefix(topic: string, prefix: string): boolean {
  * tenant would otherwise write to a new topic, which none of the team's readers knows.
  */
 export function doubledPrefixProblem(
-  image: Pick<MetadataImage, "configs" | "topicsByName">,
+  image: Pick<MetadataImage, "configs">,
   { principal, topic }: { principal: string; topic: string },
 ): string | undefined {
   const membership = tenantOf(image, principal);
   if (membership === undefined) return undefined;
   const { name, prefix } = membership;
   const requestedName = topic.slice(prefix.length);
-  if (!requestedName.startsWith(prefix) || !(image.topicsByName.has(requestedName) || membership.isStrict))
-    return undefined;
+  if (!requestedName.startsWith(prefix)) return undefined;
   return `${principal} belongs to the tenant ${name}, so its clients must write ${requestedName.slice(prefix.length)} instead of ${requestedName}.`;
 }

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { KafkaError, SeededRandom } from "@moldau/base";
 import { nodeDisk } from "@moldau/disk";
 import { until } from "@moldau/e2e-support";
-import { ownFeatureRecords, packEntry, record, writeMetadataRecord } from "@moldau/metadata";
+import { ownFeatureRecords, packEntry, record, storedDocuments, writeMetadataRecord } from "@moldau/metadata";
 import {
   type AlterUserScramCredentialsResponse,
   ApiKey,
@@ -80,11 +80,12 @@ it("keeps what proves a user's password across restarts, and not the salted pass
   expect([Buffer.from(credential.salt).toString(), credential.iterations]).toEqual(["salt", 8192]);
 });
 
-it("raises Moldau's own features once in a cluster that was never finalized, and keeps them", async () => {
+it("raises Moldau's own features and migrates the tenants of a cluster that was never finalized", async () => {
   const records = [
     record("ClusterIdRecord", { clusterId: "AAAAAAAAAAAAAAAAAAAAAQ" }),
     record("FeatureLevelRecord", { name: "metadata.version", featureLevel: 25 }),
     record("FeatureLevelRecord", { name: "moldau.tiering.version", featureLevel: 1 }),
+    storedDocuments.tenants.tenant.record({ name: "shop", prefix: "shop.", limits: {} }, "shop"),
   ];
   await seedQuorum({
     disk: nodeDisk,
@@ -103,6 +104,7 @@ it("raises Moldau's own features once in a cluster that was never finalized, and
   const own = ["security", "tiering", "mirror", "tenant", "queue"].map((name) => [`moldau.${name}.version`, 1]);
   expect(watcher.image.features).toEqual(new Map([["metadata.version", 25], ...own] as [string, number][]));
   expect(ownFeatureRecords(watcher.image)).toEqual([]);
+  await until("the strict tenant", () => storedDocuments.tenants.tenant.read(watcher.image, "shop")?.isStrict);
   expect(await setPassword(node, "alice")).toBe(KafkaError.NONE);
 
   const featureUpdates = [{ feature: "moldau.queue.version", maxVersionLevel: 0, upgradeType: 2 }];

@@ -8,7 +8,7 @@ import {
   KafkaAnswer,
   type KafkaCall,
 } from "@moldau/contracts";
-import { bootstrapRecords, type ControlSettings, NodeSessions } from "@moldau/control";
+import { bootstrapRecords, type ControlSettings, NodeSessions, restrictLenientTenants } from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
 import {
@@ -340,6 +340,22 @@ async function writeBootstrapRecords(context: RoleContext<"controller">, parts: 
     ],
     reply: undefined,
   }));
+  await migrateTenants(context, parts);
+}
+
+/** This runs in every term, because a controller of 0.7 may have been active since the last one. */
+async function migrateTenants({ telemetry }: RoleContext<"controller">, { queue }: ControllerParts): Promise<void> {
+  for (;;) {
+    const { reply } = await queue.decideEarly(restrictLenientTenants);
+    if (reply.length === 0) return;
+    for (const restriction of reply) {
+      const level = restriction.removedQuotas.length + restriction.bindingAcls.length > 0 ? "warn" : "info";
+      telemetry.log[level](
+        { ...restriction },
+        "the cluster's quotas and DENY ACLs now bind this tenant's administrators",
+      );
+    }
+  }
 }
 
 /** Logs the voters, and updates the feature kraft.version if the change has raised it. */

@@ -61,11 +61,6 @@ export interface Tenant {
   /** Gateways add it to the names of topics, groups and transactional ids. It never changes. */
   readonly prefix: string;
   readonly limits: TenantLimits;
-  /**
-   * The tenant's administrators cannot get around the cluster's quotas and DENY ACLs, and no topic whose name repeats the
-   * prefix is created automatically.
-   */
-  readonly isStrict?: boolean | undefined;
   /** A deleted tenant is remembered, so that its users are rejected instead of becoming users of the cluster. */
   readonly isDeleted?: boolean | undefined;
 }
@@ -101,7 +96,6 @@ export type TenantChange =
       /** The default is the name and a dot. */
       readonly prefix?: string | undefined;
       readonly limits?: TenantLimitChanges | undefined;
-      readonly isStrict?: boolean | undefined;
       /** The consent that existing users whose names begin with the prefix become the tenant's. */
       readonly adoptUsers?: boolean | undefined;
       /** Whether the tenant is created as a deleted one. Restores and mirrors set this. */
@@ -111,7 +105,6 @@ export type TenantChange =
       readonly action: "alter";
       readonly name: string;
       readonly limits: TenantLimitChanges;
-      readonly isStrict?: boolean | undefined;
     }
   | { readonly action: "delete"; readonly name: string; readonly keepTopics?: boolean | undefined }
   /** Removes what is remembered of a deleted tenant. */
@@ -121,6 +114,8 @@ export type TenantChange =
       readonly name: string;
       readonly principal: string;
       readonly admin?: boolean | undefined;
+      /** The consent that the principal loses its permissions outside the tenant. */
+      readonly adoptUsers?: boolean | undefined;
       /** The principal cannot connect. The tenant may then be a deleted one. */
       readonly isBlocked?: boolean | undefined;
     }

@@ -40,17 +40,12 @@ export function tenantDriver(admin: Admin): Driver {
     const changed = TENANT_LIMITS.filter((limit) => limit in values);
     return Object.fromEntries(changed.map((limit) => [limit, values[limit] === null ? null : Number(values[limit])]));
   }
-  function strictnessOf(change: Change) {
-    const values = newValues(change);
-    return "strict" in values ? { isStrict: values.strict === "true" } : {};
-  }
   function create(change: Change, validateOnly: boolean): Promise<void> {
     const { fields, initial } = change.declared!;
     const adoptUsers = initial?.adoptUsers === "true";
     return admin.createTenant(change.name, {
       prefix: fields.prefix,
       limits: limitsOf(change),
-      ...strictnessOf(change),
       adoptUsers,
       validateOnly,
     });
@@ -59,7 +54,7 @@ export function tenantDriver(admin: Admin): Driver {
     list: async () => (await clusterTenants(admin)).flatMap(({ name, isDeleted }) => (isDeleted ? [] : name)),
     async read(name) {
       const tenant = await liveTenant(admin, name);
-      return tenant && { fields: fieldsFrom({ prefix: tenant.prefix, ...tenant.limits, strict: tenant.isStrict }) };
+      return tenant && { fields: fieldsFrom({ prefix: tenant.prefix, ...tenant.limits }) };
     },
     async check(change) {
       if (change.action === "create") return create(change, true);
@@ -69,7 +64,7 @@ export function tenantDriver(admin: Admin): Driver {
     },
     write(change) {
       if (change.action === "create") return create(change, false);
-      if (change.action === "update") return admin.alterTenant(change.name, limitsOf(change), strictnessOf(change));
+      if (change.action === "update") return admin.alterTenant(change.name, limitsOf(change));
       // The topics are kept, because they are separate resources.
       return admin.deleteTenant(change.name, { keepTopics: true });
     },
@@ -85,8 +80,10 @@ export function memberDriver(admin: Admin): Driver {
   const isMember = (user: TenantDescription["users"][number]) => user.isAssigned && !user.isBlocked;
   async function write({ name, declared }: Change, validateOnly: boolean): Promise<void> {
     const { tenant, principal } = memberOf(name);
-    if (declared)
-      return admin.assignTenantUser(tenant, principal, { admin: declared.fields.admin === "true", validateOnly });
+    if (declared) {
+      const options = { admin: declared.fields.admin === "true", adoptUsers: declared.initial?.adoptUsers === "true" };
+      return admin.assignTenantUser(tenant, principal, { ...options, validateOnly });
+    }
     // A principal with the tenant's prefix belongs to it even without an assignment, so it can be released safely.
     const staysByName = principal.startsWith(`User:${(await admin.describeTenant(tenant))?.prefix}`);
     if (!staysByName) return admin.assignTenantUser(tenant, principal, { isBlocked: true, validateOnly });

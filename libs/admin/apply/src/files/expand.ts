@@ -39,15 +39,17 @@ type Expanders = { [K in Kind]: (document: Document<Manifest<K>>, context: Conte
 const expanders: Expanders = {
   KafkaTenant({ value: { metadata, spec }, at }) {
     const { name } = metadata;
-    const { prefix = `${name}.`, limits, strict, users = [], adoptUsers } = spec;
+    const { prefix = `${name}.`, limits, users = [], adoptUsers } = spec;
+    const initial = fieldsFrom({ adoptUsers });
     const members = users.map((user, index): Resource => ({
       type: "member",
       name: memberName({ tenant: name, principal: `User:${user.name}` }),
       fields: fieldsFrom({ admin: user.admin ?? false }),
+      initial,
       at: at("spec", "users", index),
     }));
-    const fields = fieldsFrom({ prefix, ...limits, strict: strict || undefined });
-    return [{ type: "tenant", name, fields, initial: fieldsFrom({ adoptUsers }), at: at() }, ...members];
+    const fields = fieldsFrom({ prefix, ...limits });
+    return [{ type: "tenant", name, fields, initial, at: at() }, ...members];
   },
 
   KafkaPolicy({ value: { metadata, spec }, at }) {

@@ -159,12 +159,14 @@ export const KINDS = {
         mutationRate: limit("Created and deleted partitions per second.", 1),
       }),
     ),
-    strict: optional(flag, "The cluster's quotas and DENY ACLs bind its administrators."),
     users: optional(
       Type.Array(strictObject({ name: text, admin: optional(flag, "Whether it administers the tenant.") })),
       "Users whose names begin with the prefix belong to the tenant without being listed.",
     ),
-    adoptUsers: optional(flag, "Confirms that existing users whose names begin with the prefix become the tenant's."),
+    adoptUsers: optional(
+      flag,
+      "Confirms that existing users whose names begin with the prefix become the tenant's, and that listed users lose their permissions outside it.",
+    ),
   }),
   KafkaPolicy: kind([MOLDAU_API], {
     prefix: optional(text, "Without prefix and tenant, the policy applies to all topics."),

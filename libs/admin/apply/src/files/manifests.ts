@@ -96,10 +96,10 @@ function tenantManifests(tenants: readonly Found[], members: readonly Found[]): 
     const user = { name: principal.slice("User:".length), ...(fields.admin === "true" && { admin: true }) };
     addTo(users, tenant, user);
   }
-  return tenants.map(({ name, fields: { prefix, strict, ...limits } }) => {
+  return tenants.map(({ name, fields: { prefix, ...limits } }) => {
     const entries = Object.entries(limits).map(([limit, value]) => [limit, Number(value)] as const);
     const spec = { prefix, ...(entries.length > 0 && { limits: Object.fromEntries(entries) }) };
-    return manifest("KafkaTenant", name, { ...spec, ...(strict && { strict: true }), users: users.get(name) });
+    return manifest("KafkaTenant", name, { ...spec, users: users.get(name) });
   });
 }
 

@@ -77,7 +77,7 @@ async function leaveTenant(pass: NamespacePass): Promise<Pick<LiveResult, "probl
   const admin = createAdmin(cluster.client);
   const tenant = await admin.describeTenant(name).finally(() => admin.close());
   if (!tenant || tenant.isDeleted) return apply([], cluster, { ownerSuffix: FRAME_SUFFIX });
-  const spec = { prefix: tenant.prefix, limits: tenant.limits, ...(tenant.isStrict && { strict: true }) };
+  const spec = { prefix: tenant.prefix, limits: tenant.limits };
   return applyAsTenant({ ...pass, spec, isDeleted: true, documents: [] });
 }
 

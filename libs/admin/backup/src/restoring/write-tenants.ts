@@ -34,10 +34,10 @@ export async function checkTenants(
   if (tenants.length === 0) return tenants;
   try {
     const present = await presentTenants(admin);
-    await forEachAbortable(tenants, options, async ({ name, prefix, limits, isStrict, isDeleted }) => {
+    await forEachAbortable(tenants, options, async ({ name, prefix, limits, isDeleted }) => {
       const found = present.get(name);
       if (found === undefined)
-        await admin.createTenant(name, { prefix, limits, isStrict, isDeleted, adoptUsers: true, validateOnly: true });
+        await admin.createTenant(name, { prefix, limits, isDeleted, adoptUsers: true, validateOnly: true });
       else if (found.prefix !== prefix || !found.isDeleted !== !isDeleted)
         throw new BackupError(`the cluster has a different tenant ${name}`);
     });
@@ -57,11 +57,11 @@ export async function checkTenants(
 export async function writeTenants(admin: Admin, tenants: readonly SavedTenant[], watcher: Watcher): Promise<void> {
   if (tenants.length === 0) return;
   const present = await presentTenants(admin);
-  await forEachAbortable(tenants, watcher, async ({ name, prefix, isStrict, isDeleted, members }) => {
-    if (!present.has(name)) await admin.createTenant(name, { prefix, isStrict, isDeleted, adoptUsers: true });
+  await forEachAbortable(tenants, watcher, async ({ name, prefix, isDeleted, members }) => {
+    if (!present.has(name)) await admin.createTenant(name, { prefix, isDeleted, adoptUsers: true });
     const assigned = new Set(present.get(name)?.users.flatMap((user) => (user.isAssigned ? user.principal : [])));
     for (const { principal, ...role } of members)
-      if (!assigned.has(principal)) await admin.assignTenantUser(name, principal, role);
+      if (!assigned.has(principal)) await admin.assignTenantUser(name, principal, { ...role, adoptUsers: true });
   });
 }
 

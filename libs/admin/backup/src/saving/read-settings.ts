@@ -53,9 +53,9 @@ async function readTenancy(
   const offers = options.without?.includes("acls") ? {} : savedOffers(found, own);
   // A tenant's user saves its tenant as a cluster of its own.
   if (own !== undefined) return offers;
-  const tenants = found.map(({ name, prefix, limits, isStrict, isDeleted, users }): SavedTenant => {
+  const tenants = found.map(({ name, prefix, limits, isDeleted, users }): SavedTenant => {
     const members = users.flatMap(({ isAssigned, ...member }) => (isAssigned ? member : []));
-    return { name, prefix, limits, isStrict, isDeleted, members };
+    return { name, prefix, limits, isDeleted, members };
   });
   const { policies = [] } = options.without?.includes("configs") ? {} : await admin.policies({ action: "describe" });
   return { ...(tenants.length > 0 && { tenants }), ...(policies.length > 0 && { policies: [...policies] }), ...offers };

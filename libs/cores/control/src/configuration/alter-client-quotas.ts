@@ -1,6 +1,6 @@
 /**
  * Decides AlterClientQuotas requests. The users of a tenant can set quotas too. A tenant's quota *lifts* one of the cluster's
- * administrators if it takes precedence, and allows more. A *strict* tenant may not do that, and its existing quotas are
+ * administrators if it takes precedence, and allows more. A tenant may not do that, and its existing quotas are
  * *withdrawn* when a new quota of the cluster would be lifted by them.
  */
 import { atOnce, KafkaError, type Steps } from "@moldau/base";
@@ -18,10 +18,12 @@ import { type Membership, tenantOf } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError, WrittenRecords } from "../decision";
 import { roomOfUsers } from "../tenants/account-limits";
 import {
+  entityText,
   liftedQuota,
   type Quota,
   type QuotaChange,
   quotaRecords,
+  quotaText,
   tenantQuotas,
   withdrawal,
 } from "../tenants/tenant-quotas";
@@ -32,14 +34,8 @@ export interface AlteredQuotas extends ApiError {
   readonly entity: Entry["entity"];
 }
 
-/** A tenant's user. */
-export interface QuotaRequester extends Pick<Membership, "name" | "isStrict"> {
-  /**
-   * Called for an accepted change that raises or removes a quota that the cluster's administrators have set. A strict tenant
-   * cannot make one.
-   */
-  onLifted(reason: string): void;
-}
+/** The tenant of a user who changes quotas. */
+export type QuotaRequester = Pick<Membership, "name">;
 
 const INT_MAX = 2 ** 31 - 1;
 const LONG_MAX = 2 ** 63;
@@ -49,7 +45,7 @@ const FRACTION_MAX = 1e-6;
 /**
  * Sets and removes quotas. Each entity is handled separately, so an invalid one does not affect the others. If an entity is
  * listed twice, only its first change takes effect. `isHost` tells whether a name is an IP address or resolves to one.
- * `onOverruled` receives the quotas of strict tenants that are removed, because they would give clients more than the new quotas
+ * `onOverruled` receives the quotas of tenants that are removed, because they would give clients more than the new quotas
  * do.
  * Source: AlterClientQuotas 0–1, ClientQuotaControlManager, KIP-546, KIP-612.
  */
@@ -71,7 +67,7 @@ export function* alterClientQuotasInSteps(
     const id = quotaEntityKey(entity);
     const keys = ops.map(({ key }) => key);
     if (reply.has(id) || new Set(keys).size < keys.length) {
-      const error = apiError(KafkaError.INVALID_REQUEST, `Ignoring duplicate entity ${nameOf(entity)}`);
+      const error = apiError(KafkaError.INVALID_REQUEST, `Ignoring duplicate entity ${entityText(entity)}`);
       reply.set(id, { entity: parts, ...error });
       continue;
     }
@@ -87,19 +83,13 @@ export function* alterClientQuotasInSteps(
   }
   if (request.validateOnly) return { records: [], reply: [...reply.values()] };
   const overruled = requester === undefined ? yield* overruledBy(image, accepted) : [];
-  if (overruled.length > 0) onOverruled?.(overruled.map(({ entity, key }) => `${key} of ${nameOf(entity)}`));
+  if (overruled.length > 0) onOverruled?.(overruled.map(quotaText));
   const withdrawals = overruled.flatMap((quota) => withdrawal(image, quota));
   return { records: [...written.all, ...withdrawals], reply: [...reply.values()] };
 }
 
 export function alterClientQuotas(...request: Parameters<typeof alterClientQuotasInSteps>): Decision<AlteredQuotas[]> {
   return atOnce(alterClientQuotasInSteps(...request));
-}
-
-/** An entity in Kafka's text format. */
-function nameOf(entity: QuotaEntity): string {
-  const names = [...entity].map(([type, name]) => `${type}=${name}`);
-  return `ClientQuotaEntity(entries={${names.join(", ")}})`;
 }
 
 function invalid(message: string): ApiError {
@@ -138,27 +128,26 @@ function recordsOrError(
     const problem = remove ? undefined : valueProblem(asked.types, key, value);
     if (problem !== undefined) return invalid(problem);
     const change = { entity: asked.entity, key, value: remove ? undefined : value };
-    const withdrawn = remove && requester?.isStrict ? withdrawal(image, change) : [];
+    const withdrawn = remove && requester ? withdrawal(image, change) : [];
     if (withdrawn.length > 0) {
       records.push(...withdrawn);
       continue;
     }
     const lifted = requester && current?.get(key) !== change.value ? liftedQuota(image, change) : undefined;
-    if (lifted !== undefined && requester?.isStrict) return apiError(KafkaError.POLICY_VIOLATION, lifted);
-    if (lifted !== undefined) requester?.onLifted(lifted);
+    if (lifted !== undefined) return apiError(KafkaError.POLICY_VIOLATION, lifted);
     records.push(...quotaRecords(image, change, { isByTenant: requester !== undefined }));
   }
   return records;
 }
 
-/** The quotas of strict tenants that would keep the cluster's new quotas from applying. */
+/** The quotas of tenants that would keep the cluster's new quotas from applying. */
 function* overruledBy(image: MetadataImage, changed: readonly QuotaChange[]): Steps<Quota[]> {
   const set = changed.filter((each): each is Quota => each.value !== undefined);
   if (set.length === 0) return [];
   const addressOf = ({ entity, key }: QuotaChange) => `${key} ${quotaEntityKey(entity)}`;
   const takenOver = new Set(changed.map(addressOf));
   const overruled: Quota[] = [];
-  for (const quota of tenantQuotas(image, (principal) => tenantOf(image, principal)?.isStrict === true)) {
+  for (const quota of tenantQuotas(image, (principal) => tenantOf(image, principal) !== undefined)) {
     yield;
     if (!takenOver.has(addressOf(quota)) && liftedQuota(image, quota, set) !== undefined) overruled.push(quota);
   }

@@ -194,3 +194,23 @@ it("limits a tenant's partitions within and across requests", () => {
   expect(extended.map(({ errorCode }) => errorCode)).toEqual([NONE, POLICY_VIOLATION]);
   expect(world.create({ name: "shop.e" })[0]!.errorCode).toBe(POLICY_VIOLATION);
 });
+
+it("stops an assignment that would end permissions outside the tenant, until it is confirmed", () => {
+  const { world, change, tenantOf } = secured();
+  change({ action: "create", name: "billing", prefix: "fin-" });
+  world.apply([acl("invoicing", "fin-"), acl("invoicing", "customers"), acl("ledger", "fin-ledger")]);
+  const assign = (user: string, more = {}) =>
+    change({ action: "assign", name: "billing", principal: `User:${user}`, ...more });
+  expect(assign("invoicing")).toMatch(/^INVALID_REQUEST .*"fin-": Read on Topic customers\*\. .*--adopt-users/);
+  expect(tenantOf("invoicing")).toBeUndefined();
+  expect([assign("ledger"), assign("invoicing", { adoptUsers: true })]).toEqual(["NONE", "NONE"]);
+  // A member has nothing more to lose.
+  expect(assign("invoicing", { admin: true })).toBe("NONE");
+});
+
+it("stores a new tenant so that the nodes of 0.7 treat it as strict", () => {
+  const { world, change } = secured();
+  change({ action: "create", name: "shop" });
+  change({ action: "alter", name: "shop", limits: { partitions: 5 } });
+  expect(tenantsOf(world.image).get("shop")).toMatchObject({ isStrict: true, limits: { partitions: 5 } });
+});

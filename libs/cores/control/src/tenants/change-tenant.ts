@@ -33,8 +33,8 @@ import {
 } from "@moldau/tenants";
 import { type ApiError, apiError, type Decision, noError } from "../decision";
 import { changeOffer, offerRemovalsOfTenant } from "./change-offer";
-import { accountRemovals, grantRemovals } from "./tenant-accounts";
-import { liftingWithdrawals } from "./tenant-quotas";
+import { accountRemovals, aclText, grantRemovals, grantsOutside } from "./tenant-accounts";
+import { liftingQuotas, withdrawal } from "./tenant-quotas";
 
 type Change<Action> = Extract<TenantChange, { action: Action }>;
 type Outcome = MetadataRecord[] | ApiError;
@@ -46,6 +46,7 @@ const { INVALID_REQUEST, RESOURCE_NOT_FOUND, DUPLICATE_RESOURCE, POLICY_VIOLATIO
 /** Each change copies all tenants or all members, in every process. */
 const TENANTS_MAX = 10_000;
 const MEMBERS_MAX = 50_000;
+const LISTED_MAX = 20;
 const ANONYMOUS = "User:ANONYMOUS";
 
 /**
@@ -65,7 +66,7 @@ function outcomeOf(image: MetadataImage, change: TenantChange): Outcome {
   if (tenant === undefined) return apiError(RESOURCE_NOT_FOUND, `The tenant ${change.name} does not exist.`);
   switch (change.action) {
     case "alter":
-      return alter(image, tenant, change);
+      return [storedTenant.record({ ...tenant, limits: limitsAfter(tenant.limits, change.limits) }, tenant.name)];
     case "delete":
       return remove(image, tenant, change);
     case "forget":
@@ -92,21 +93,10 @@ function create(image: MetadataImage, change: Change<"create">): Outcome {
     nameConflict(image, { name, prefix }) ??
     userConflict(image, { ...change, prefix });
   if (conflict !== undefined) return apiError(INVALID_REQUEST, conflict);
-  const empty = { name, prefix, limits: {}, ...(change.isDeleted && { isDeleted: true }) };
-  return [storedTenant.record(altered(empty, change), name)];
-}
-
-function alter(image: MetadataImage, tenant: Tenant, change: Change<"alter">): Outcome {
-  const stored = [storedTenant.record(altered(tenant, change), tenant.name)];
-  if (!change.isStrict || tenant.isStrict) return stored;
-  return [...stored, ...liftingWithdrawals(image, (principal) => tenantOf(image, principal)?.name === tenant.name)];
-}
-
-function altered(
-  tenant: Tenant,
-  { limits = {}, isStrict = tenant.isStrict }: Pick<Change<"create">, "limits" | "isStrict">,
-): Tenant {
-  return { ...tenant, limits: limitsAfter(tenant.limits, limits), isStrict: isStrict || undefined };
+  const limits = limitsAfter({}, change.limits ?? {});
+  return [
+    storedTenant.record({ name, prefix, limits, isStrict: true, isDeleted: change.isDeleted || undefined }, name),
+  ];
 }
 
 function whyUnavailable(image: MetadataImage): ApiError | undefined {
@@ -208,7 +198,7 @@ function forget(image: MetadataImage, tenant: Tenant): Outcome {
 function assign(
   image: MetadataImage,
   tenant: Tenant,
-  { principal, admin = false, isBlocked }: Change<"assign">,
+  { principal, admin = false, isBlocked, adoptUsers }: Change<"assign">,
 ): Outcome {
   const rejected = (message: string) => apiError(INVALID_REQUEST, message);
   if (!principal.startsWith(USER_TYPE) || principal === USER_TYPE || principal === "User:*")
@@ -224,11 +214,20 @@ function assign(
     return rejected(`${principal} belongs to the tenant ${before.tenant}. A user has at most one tenant.`);
   if (!before && storedDocuments.tenantMembers.values(image).size >= MEMBERS_MAX)
     return apiError(POLICY_VIOLATION, `At most ${MEMBERS_MAX} principals can be assigned to tenants.`);
+  const lost = before || byName || isBlocked || adoptUsers ? [] : grantsOutside(image, tenant, principal);
+  if (lost.length > 0) {
+    const listed = lost.slice(0, LISTED_MAX).map(aclText).join(", ");
+    const more = lost.length > LISTED_MAX ? `, and ${lost.length - LISTED_MAX} more` : "";
+    return rejected(
+      `${principal} would lose these permissions for names that do not begin with "${tenant.prefix}": ${listed}${more}. ` +
+        "Offer the tenant the topics that the user still reads (moldau offer create). Then remove these ACLs, or confirm the loss with --adopt-users.",
+    );
+  }
   // A user that a tenant has only blocked still has its password, which that tenant's administrator may know.
   const former = before && before.tenant !== tenant.name ? tenantNamed(image, before.tenant) : undefined;
   return [
     ...(former ? grantRemovals(image, former, principal) : []),
-    ...(tenant.isStrict ? liftingWithdrawals(image, (each) => each === principal) : []),
+    ...liftingQuotas(image, (each) => each === principal).flatMap((quota) => withdrawal(image, quota)),
     storedMember.record({ tenant: tenant.name, admin, ...(isBlocked && { isBlocked }) }, principal),
   ];
 }

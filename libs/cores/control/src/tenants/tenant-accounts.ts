@@ -9,7 +9,14 @@ import {
   record,
   storedDocuments,
 } from "@moldau/metadata";
-import { AclResourceType, tenantPrincipal } from "@moldau/security";
+import {
+  AclOperation,
+  AclPatternType,
+  AclPermission,
+  AclResourceType,
+  tenantPrincipal,
+  wordOfCode,
+} from "@moldau/security";
 import { tenantOf, USER_TYPE } from "@moldau/tenants";
 
 /** Removes everything of the tenant's users, and its ACLs for all users. */
@@ -38,6 +45,24 @@ export function grantRemovals(image: MetadataImage, tenant: Tenant, principal: s
     ...aclRemovals(image, (acl) => acl.principal === principal && isWithin(acl, tenant)),
     ...credentialRemovals(image, (owner) => owner === principal),
   ];
+}
+
+/** The ACLs that allow a user of the cluster something which it cannot do as a member of the tenant. */
+export function grantsOutside({ acls }: MetadataImage, tenant: Tenant, principal: string): AclEntry[] {
+  return [...acls.values()].filter(
+    (acl) =>
+      acl.principal === principal &&
+      acl.permissionType === AclPermission.ALLOW &&
+      // Write on any topic includes this operation.
+      acl.operation !== AclOperation.IDEMPOTENT_WRITE &&
+      !isWithin(acl, tenant),
+  );
+}
+
+/** The operation and the resources of an ACL, such as `Read on Topic fin-*`. */
+export function aclText({ operation, resourceType, resourceName, patternType }: AclEntry): string {
+  const pattern = patternType === AclPatternType.PREFIXED ? `${resourceName}*` : resourceName;
+  return `${wordOfCode(AclOperation, operation)} on ${wordOfCode(AclResourceType, resourceType)} ${pattern}`;
 }
 
 function isWithin({ resourceType, resourceName }: AclEntry, { prefix }: Tenant): boolean {

@@ -94,11 +94,21 @@ export function withdrawal(image: MetadataImage, { entity, key }: QuotaChange): 
   return quotaRecords(image, { entity, key, value: clusterValue(image, id, key) }, { isByTenant: false });
 }
 
-/** Withdraws the tenants' quotas of these users that exceed the cluster's quotas. A strict tenant cannot set such quotas. */
-export function liftingWithdrawals(image: MetadataImage, isIncluded: (principal: string) => boolean): MetadataRecord[] {
+/** The quotas that tenants have set for these users, and that exceed the cluster's quotas. */
+export function liftingQuotas(image: MetadataImage, isIncluded: (principal: string) => boolean): Quota[] {
   const own = tenantQuotas(image, isIncluded);
   const others = [...new Set(own.map(({ key }) => key))].flatMap((key) => clusterQuotas(image, key));
-  return own.flatMap((quota) => (liftedQuota(image, quota, others) === undefined ? [] : withdrawal(image, quota)));
+  return own.filter((quota) => liftedQuota(image, quota, others) !== undefined);
+}
+
+/** An entity in Kafka's text format. */
+export function entityText(entity: QuotaEntity): string {
+  const names = [...entity].map(([type, name]) => `${type}=${name}`);
+  return `ClientQuotaEntity(entries={${names.join(", ")}})`;
+}
+
+export function quotaText({ entity, key }: QuotaChange): string {
+  return `${key} of ${entityText(entity)}`;
 }
 
 /** The records of a change, and of whose quota it is afterwards. */

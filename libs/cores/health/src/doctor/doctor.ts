@@ -207,9 +207,8 @@ function openFiles(processes: readonly ProcessFacts[]): Diagnosis[] {
 function tenantLimits({ tenants = [] }: DoctorFacts): Diagnosis[] {
   const existing = tenants.filter(({ isDeleted }) => !isDeleted);
   if (existing.length === 0) return [];
-  const lacking = existing.flatMap(({ name, limits, isStrict }) => {
+  const lacking = existing.flatMap(({ name, limits }) => {
     const options = NEEDED_LIMITS.flatMap((limit) => (limits[limit] === undefined ? TENANT_LIMIT_OPTIONS[limit] : []));
-    if (!isStrict) options.push("--strict");
     return options.length === 0 ? [] : { name, options };
   });
   if (lacking.length === 0) return [{ check: "tenants", level: "ok", message: "all tenants have limits" }];

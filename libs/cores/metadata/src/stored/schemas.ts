@@ -169,6 +169,11 @@ export interface StoredRewind {
 
 export interface StoredTenant extends Tenant {
   /**
+   * Without this flag, release 0.7 lets the tenant's administrators get around the cluster's quotas and DENY ACLs. The active
+   * controller therefore sets it for every tenant. Descriptions include it, because a mirror of that release copies it.
+   */
+  readonly isStrict?: boolean | undefined;
+  /**
    * Distinguishes the tenant from a later one with its name. It is the metadata offset at the tenant's first offer, made or
    * received.
    */

@@ -103,8 +103,7 @@ export const DOCTOR_PROBLEMS = {
     text: ({ names, options }: Topics & { options: readonly string[] }) =>
       `tenants without ${options.join(", ")} can take resources from the others: ${listed(names)}`,
     fix: () => "set them with moldau tenant alter NAME",
-    cause:
-      "A tenant has no limit on its partitions, stored bytes, groups, transactional ids, users or ACLs, or is not strict.",
+    cause: "A tenant has no limit on its partitions, stored bytes, groups, transactional ids, users or ACLs.",
     remedy: "Set the missing options with `moldau tenant alter NAME`.",
     page: "security/tenants.md#limits",
   },

@@ -37,27 +37,14 @@ export const alterClientQuotas = controllerApi({
     }
     const resolvedHosts = new Set<string>();
     await Promise.all([...names].map(async (name) => (await context.isHost(name)) && resolvedHosts.add(name)));
-    // A tenant *lifts* a quota when it raises or removes one that the cluster's administrators have set. The decision reports
-    // through callbacks whether this request does that, and which quotas of strict tenants, which may not do it, were removed.
-    let lifted: string | undefined;
     let overruled: string[] = [];
     const { reply, offset } = await context.queue.decide((image) => {
-      const tenant = tenantOf(image, principal);
-      const requester = tenant && {
-        name: tenant.name,
-        isStrict: tenant.isStrict,
-        onLifted: (reason: string) => (lifted = reason),
-      };
       const isHost = (name: string) => isIP(name) !== 0 || resolvedHosts.has(name);
-      return decideQuotas(image, request, isHost, requester, (quotas) => (overruled = quotas));
+      return decideQuotas(image, request, isHost, tenantOf(image, principal), (quotas) => (overruled = quotas));
     });
     if (overruled.length > 0) {
-      const message = "removed quotas of strict tenants, because they would lift the cluster's new quota";
+      const message = "removed quotas of tenants, because they exceed the cluster's new quota";
       context.log.warn({ principal, count: overruled.length, quotas: overruled.slice(0, LOGGED_MAX) }, message);
-    }
-    if (lifted !== undefined && !request.validateOnly) {
-      const message = "a tenant has lifted a quota of the cluster; moldau tenant alter --strict prevents that";
-      context.log.warn({ principal, reason: lifted }, message);
     }
     return { response: { entries: reply }, offset };
   },

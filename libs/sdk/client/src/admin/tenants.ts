@@ -15,7 +15,7 @@ export function tenantAdmin(cluster: Cluster): TenantAdmin {
     previewTenantChange: async (wanted) =>
       (await supported(cluster, { ...wanted, validateOnly: true, withImpact: true })).impact,
     createTenant: (name, options) => change({ ...options, action: "create", name }),
-    alterTenant: (name, limits, options) => change({ ...options, action: "alter", name, limits }),
+    alterTenant: (name, limits) => change({ action: "alter", name, limits }),
     deleteTenant: (name, options) => change({ ...options, action: "delete", name }),
     forgetTenant: (name) => change({ action: "forget", name }),
     assignTenantUser: (name, principal, options) => change({ ...options, action: "assign", name, principal }),

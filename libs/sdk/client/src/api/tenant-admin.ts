@@ -12,8 +12,6 @@ export interface CreateTenantOptions {
   /** The default is the name and a dot. Existing topics and groups with the prefix become the tenant's. */
   prefix?: string | undefined;
   limits?: TenantLimitChanges | undefined;
-  /** The cluster's quotas and DENY ACLs bind the tenant's administrators. */
-  isStrict?: boolean | undefined;
   /** Confirms that existing users whose names begin with the prefix become the tenant's. */
   adoptUsers?: boolean | undefined;
   /** Lets a restore create a deleted tenant, whose users are blocked. */
@@ -42,7 +40,7 @@ export interface TenantAdmin {
   /** Fails with DUPLICATE_RESOURCE if the tenant exists. */
   createTenant(name: string, options?: CreateTenantOptions): Promise<void>;
   /** Changes the given limits. Null removes one. */
-  alterTenant(name: string, limits: TenantLimitChanges, options?: Pick<CreateTenantOptions, "isStrict">): Promise<void>;
+  alterTenant(name: string, limits: TenantLimitChanges): Promise<void>;
   /**
    * Removes the passwords, tokens, ACLs and quotas of its users, and blocks these principals. Fails while the tenant has
    * topics, unless they are kept.
@@ -52,12 +50,18 @@ export interface TenantAdmin {
   forgetTenant(name: string): Promise<void>;
   /**
    * Adds a principal to a tenant, or changes whether it is an administrator. The user need not exist yet. With
-   * `isBlocked`, it cannot connect until it is assigned again or released.
+   * `isBlocked`, it cannot connect until it is assigned again or released. Fails with INVALID_REQUEST if ACLs allow the
+   * principal something outside the tenant, unless `adoptUsers` confirms that it loses these permissions.
    */
   assignTenantUser(
     name: string,
     principal: string,
-    options?: { admin?: boolean | undefined; isBlocked?: boolean | undefined; validateOnly?: boolean | undefined },
+    options?: {
+      admin?: boolean | undefined;
+      adoptUsers?: boolean | undefined;
+      isBlocked?: boolean | undefined;
+      validateOnly?: boolean | undefined;
+    },
   ): Promise<void>;
   /** Makes an assigned principal a user of the cluster. It loses its passwords and tokens, and its ACLs within the tenant. */
   releaseTenantUser(name: string, principal: string): Promise<void>;

@@ -8,7 +8,6 @@ const FLAGS = [
   "withoutOffer",
   "validateOnly",
   "withImpact",
-  "isStrict",
   "adoptUsers",
   "keepTopics",
   "admin",
@@ -39,6 +38,8 @@ function problemOf(request: Record<string, unknown>): string | undefined {
       return `The ${field} must be a string.`;
   }
   if (request["owner"] === "") return "The owner must not be empty.";
+  if (request["isStrict"] === false)
+    return "Every tenant is strict: the cluster's quotas and DENY ACLs always bind it.";
   const flag = FLAGS.find((each) => request[each] !== undefined && typeof request[each] !== "boolean");
   if (flag !== undefined) return `${flag} must be true or false.`;
   if (limits === undefined && action !== "alter") return undefined;

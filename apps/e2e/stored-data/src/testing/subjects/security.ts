@@ -19,7 +19,7 @@ const COMMANDS: readonly (readonly [number, string])[] = [
   [6, "tenant create shop --prefix acme. --max-partitions 50 --produce-rate 20MB"],
   [6, "user create ada --mechanism SCRAM-SHA-256 --tenant shop --tenant-admin --password-file password"],
   [6, "policy set small --prefix acme. --partitions ..10"],
-  [7, "tenant create billing --strict --max-groups 20 --max-stored-bytes 1GB"],
+  [7, "tenant create billing --max-groups 20 --max-stored-bytes 1GB"],
   [7, "user create bea --mechanism SCRAM-SHA-256 --tenant billing --tenant-admin --password-file password"],
 ];
 
@@ -33,8 +33,8 @@ export async function describeAccess({ admin, site }: Cluster): Promise<unknown>
   if (site.minor < SINCE.tenants) return { acls: acls.sort() };
   return {
     acls: acls.sort(),
-    tenants: (await admin.listTenants()).map(({ name, prefix, limits, isStrict, users, offers, aliases }) => {
-      return { name, prefix, limits, isStrict: isStrict === true, users, offers: offers ?? [], aliases: aliases ?? [] };
+    tenants: (await admin.listTenants()).map(({ name, prefix, limits, users, offers, aliases }) => {
+      return { name, prefix, limits, users, offers: offers ?? [], aliases: aliases ?? [] };
     }),
     policies: (await admin.policies({ action: "describe" })).policies,
   };

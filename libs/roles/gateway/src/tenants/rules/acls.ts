@@ -26,7 +26,7 @@ import {
   WILDCARD,
   WILDCARD_PRINCIPAL,
 } from "@moldau/security";
-import { tenantNamed, tenantOf } from "@moldau/tenants";
+import { tenantOf } from "@moldau/tenants";
 import { type Adapter, notAMember, outsideTenant, type Scope } from "./api-rule";
 
 const { LITERAL, PREFIXED, ANY } = AclPatternType;
@@ -34,7 +34,7 @@ const { LITERAL, PREFIXED, ANY } = AclPatternType;
 const COMPARISONS_MAX = 1_000_000;
 
 const RESERVED = outsideTenant(
-  "In a strict tenant, only the cluster's administrators add and remove a DENY for one of the tenant's administrators.",
+  "Only the cluster's administrators add and remove a DENY for one of the tenant's administrators.",
 );
 
 type WireFilter = DeleteAclsRequest["filters"][number];
@@ -111,12 +111,9 @@ export const deleteAcls: Adapter<DeleteAclsRequest, DeleteAclsResponse> = (reque
   };
 };
 
-/**
- * Whether an ACL denies something to an administrator of a strict tenant. The administrator must not be able to lift such a
- * DENY.
- */
-function isReserved({ permissionType, principal }: AclBinding, { image, tenant }: Scope): boolean {
-  if (permissionType !== AclPermission.DENY || !tenantNamed(image, tenant)?.isStrict) return false;
+/** Whether an ACL denies something to a tenant's administrator, who must not be able to lift such a DENY. */
+function isReserved({ permissionType, principal }: AclBinding, { image }: Scope): boolean {
+  if (permissionType !== AclPermission.DENY) return false;
   return tenantOf(image, principal)?.admin === true;
 }
 
