@@ -1,6 +1,7 @@
 // The operator's probes and metrics.
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { isForeignHost } from "@moldau/net";
 import { createMetrics } from "@moldau/telemetry";
 import { conditionOf, type CustomResource } from "./core/objects";
 
@@ -73,6 +74,8 @@ export class Monitor {
 
   async listen(port: number): Promise<void> {
     const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
+      if (isForeignHost(request, {}))
+        return void response.writeHead(403).end("use the address or the name of this pod\n");
       void this.responseTo(request.url ?? "")
         .catch((error: Error) => [500, error.message] as const)
         .then(([status, text]) =>

@@ -1,5 +1,5 @@
 import { Command, CommanderError, InvalidArgumentError } from "commander";
-import { formatAddress, nearestName } from "@moldau/base";
+import { formatAddress, nearestName, splitAddress } from "@moldau/base";
 import type { TestClusterOptions } from "@moldau/testkit";
 import { addOperationCommands } from "./flags/operation-commands";
 import { addFlags } from "./flags/schema-flags";
@@ -60,6 +60,7 @@ function definition(): Command {
       `Accepts connections at this address, without authentication: the API at port ${API_PORT}, the brokers from ${KAFKA_PORT} on, and the services at their usual ports. Default: only loopback, with free ports.`,
     )
     .option("--api-port <port>", "Another port for the API.", parsePort)
+    .option("--name <host>", "A public DNS name by which tests reach the API, such as that of a remote Docker host.")
     .addHelpText("after", EXAMPLES);
   addFlags(program, testkit.options, Object.keys(testkit.options.properties!));
   addOperationCommands(program);
@@ -67,15 +68,21 @@ function definition(): Command {
 }
 
 function launchOf(program: Command, command: readonly string[]): Launch {
-  const { host, apiPort, ...options } = program.opts<TestClusterOptions & { host?: string; apiPort?: number }>();
+  const {
+    host,
+    apiPort,
+    name: publicName,
+    ...options
+  } = program.opts<TestClusterOptions & { host?: string; apiPort?: number; name?: string }>();
   for (const name of ["brokers", "coordinators", "gateways"] as const) {
     const count = options[name] ?? 1;
     if (count < 1 || count > NODES_MAX) throw new UsageError(`--${name} must be from 1 to ${NODES_MAX}`);
   }
-  if (host === undefined) return { options, api: { host: "127.0.0.1", port: apiPort ?? 0 }, command };
+  const names = [publicName ?? [], (options.externalAddresses ?? []).map((each) => splitAddress(each).host)].flat();
+  if (host === undefined) return { options, api: { host: "127.0.0.1", port: apiPort ?? 0, names }, command };
   return {
     options: { externalListener: formatAddress(host, KAFKA_PORT), ...options },
-    api: { host, port: apiPort ?? API_PORT },
+    api: { host, port: apiPort ?? API_PORT, names },
     servicesHost: host,
     command,
   };

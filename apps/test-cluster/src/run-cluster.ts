@@ -11,7 +11,7 @@ import { UsageError } from "./usage-error";
 
 export interface Launch {
   readonly options: TestClusterOptions;
-  readonly api: { readonly host: string; readonly port: number };
+  readonly api: { readonly host: string; readonly port: number; readonly names?: readonly string[] };
   /** Where the HTTP services accept connections besides loopback. */
   readonly servicesHost?: string;
   /** The program to run, and its arguments. Empty if there is none. */

@@ -231,7 +231,7 @@ registry:
   preStopSeconds: 5
   # A Secret with the `client.properties` of the user that the registry connects as. Default: the user admin.
   clientSecret: ""
-  # Additional command-line options for `moldau registry`.
+  # Additional command-line options for `moldau registry`. Without security, the name of an ingress needs `--name=HOST`.
   args: []
 
 rest:
@@ -244,7 +244,7 @@ rest:
   # A Secret with the `client.properties` of the user that the REST proxy connects as. Default: the user admin.
   # HTTP requests run with the permissions of their callers.
   clientSecret: ""
-  # Additional command-line options for `moldau rest`.
+  # Additional command-line options for `moldau rest`. Without security, the name of an ingress needs `--name=HOST`.
   args: []
 
 sql:

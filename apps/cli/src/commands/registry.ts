@@ -27,7 +27,10 @@ export function registry(program: Command, session: Session): void {
       "after",
       examples([
         ["moldau registry --bootstrap kafka:9092", "schema.registry.url=http://127.0.0.1:8081"],
-        ["moldau registry --profile prod --listen 0.0.0.0:8081", "one of several nodes, reachable from other machines"],
+        [
+          "moldau registry --profile prod --listen 0.0.0.0:8081 --tls-keystore server.pem",
+          "one of several nodes, reachable from other machines",
+        ],
         ["moldau registry --config schema-registry.properties", "in place of schema-registry-start"],
       ]),
     )

@@ -27,7 +27,10 @@ export function rest(program: Command, session: Session): void {
       "after",
       examples([
         ["moldau rest", "then: curl localhost:8082/topics"],
-        ["moldau rest --profile prod --listen 0.0.0.0:8082", "for another cluster, reachable from other machines"],
+        [
+          "moldau rest --profile prod --listen 0.0.0.0:8082 --tls-keystore server.pem",
+          "for another cluster, reachable from other machines",
+        ],
         ["moldau rest --config kafka-rest.properties", "in place of kafka-rest-start"],
       ]),
     )

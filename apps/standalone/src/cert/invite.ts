@@ -52,7 +52,7 @@ export async function invite(
     { key: serverCertificate.key, cert: serverCertificate.certificate + signer! },
     (incoming, response) => {
       const respond = (status: number, body: string): void => void response.writeHead(status).end(body);
-      if (isForeignHost(incoming, { names: [advertised], isComplete: true })) {
+      if (isForeignHost(incoming, { names: [advertised] })) {
         return respond(403, `this invitation is for ${advertised}, not for ${incoming.headers.host}`);
       }
       void bodyOf(incoming)

@@ -8,6 +8,7 @@ import {
   type AdminServer,
   type AdminSource,
   chooseFreePorts,
+  httpNamesOf,
   keysOfOneNode,
   mountConsole,
   type NodePlan,
@@ -134,7 +135,9 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         : await startInProcess(configs, telemetry, life);
       const ready = becomeReady(cluster);
       let admin: AdminServer | undefined;
+      const names = httpNamesOf(gateway);
       const services = new HttpServices({
+        names,
         dataDir: options.dataDir,
         servesTenants: options.servesTenants,
         sql: options.sql,
@@ -165,7 +168,6 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           cluster,
           serviceUrls: () => services.urls,
         });
-        const names = gateway.list("moldau.admin.hosts");
         let pending = apply ? ["applying resources"] : [];
         const source = { ...cluster, notReady: async () => [...(await cluster.notReady()), ...pending] };
         admin = await startAdminServer({ host: "127.0.0.1", port: options.adminPort, names, source, console });

@@ -6,6 +6,7 @@ import {
   listen,
   type Listener,
   readJson,
+  rejectCrossSiteRequests,
   type Route,
   validateInput,
 } from "@moldau/services-kit";
@@ -19,7 +20,7 @@ const BODY_BYTES_MAX = 32 * 1024 * 1024;
 
 /** Opens the API's port. Requests wait for the cluster, so that a caller needs no retries once the port is open. */
 export function listenForOperations(
-  address: { host: string; port: number },
+  { names, ...address }: { host: string; port: number; names?: readonly string[] },
   cluster: Promise<RemoteCluster>,
 ): Promise<Listener> {
   const routes: Route[] = [
@@ -29,6 +30,7 @@ export function listenForOperations(
   ];
   const before = (request: IncomingMessage): void => {
     rejectWebPages(request);
+    rejectCrossSiteRequests(request, { names }, "pass it with --name");
     rejectUnknownPath(request, routes);
   };
   return listen({ ...address, handle: createHandler({ routes, before }) });
@@ -58,8 +60,7 @@ function httpErrorOf({ code, message }: NodeJS.ErrnoException): HttpError {
 
 /**
  * Rejects requests that a web page has made. Every operation is a POST, to which a browser always adds `Origin` (Fetch
- * standard, "append a request Origin header"). That also holds for a page that has pointed its own host name at this port,
- * so the check needs no list of this machine's names.
+ * standard, "append a request Origin header").
  */
 function rejectWebPages({ headers }: IncomingMessage): void {
   const { origin, "sec-fetch-site": site = "none" } = headers;

@@ -95,7 +95,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
       handle: ({ request }) => dispatcher.authenticate(request).then(() => metrics.reply()),
     },
   ];
-  const hostNames = [hostname, ...options.hostNames];
+  const hostRule = { names: [hostname, ...options.hostNames], authenticates: options.requiresAuthentication };
   const { group } = herder;
   const endReports = reportHealth(herder);
   let hasFailed = false;
@@ -110,8 +110,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
         tracesRoute(options, dispatcher.authenticator),
         ...routes.map((route): Route => ({ ...route, handle: (exchange) => dispatcher.serve(route, exchange) })),
       ],
-      before: (request) =>
-        rejectCrossSiteRequests(request, hostNames, options.checksAllHosts, "add it to moldau.host.names"),
+      before: (request) => rejectCrossSiteRequests(request, hostRule),
       errorOf: (error) => httpErrorOf(error as Error, herder.log),
       telemetry: { log: herder.log, tracing: options.tracing },
       onCompleted: metrics.onCompleted,

@@ -50,7 +50,7 @@ export async function startAdminServer(options: {
   tls?: ClusterTls | undefined;
   /** Whether metrics and traces need a certificate. Default: beyond loopback. */
   isGuarded?: boolean;
-  /** Further names that `Host` may have (moldau.admin.hosts). */
+  /** Further names that `Host` may have. */
   names?: readonly string[];
   /** Served below `/console/`, by its own rules of access. */
   console?: ConsoleMount | undefined;
@@ -71,7 +71,7 @@ export async function startAdminServer(options: {
         const refusal = options.console.refusal(isGuarded);
         return refusal === undefined ? options.console.handle(request, response) : answer(403, `${refusal}\n`);
       }
-      if (isForeignHost(request, { names, isComplete: names.length > 0 })) {
+      if (isForeignHost(request, { names })) {
         return answer(
           403,
           `this port does not accept the host name ${request.headers.host}; add it to moldau.admin.hosts\n`,

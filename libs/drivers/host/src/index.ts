@@ -7,6 +7,7 @@ export type { ClientFlow, GatheredFacts, GroupFacts, ServiceSighting } from "@mo
 export { connectAsController } from "./connect-as-controller";
 export { followDynamicConfig } from "./follow-dynamic-config";
 export { type HostOptions, type NodeSpec, type RunningHost, startHost, systemEnvironment } from "./host";
+export { httpNamesOf } from "./http-names";
 export { LoopTurn, mapInTurns, TURN_PARTS } from "./loop-turn";
 export * from "./mirror-agent";
 export { sortInTurns } from "./sort-in-turns";

@@ -13,6 +13,7 @@ export type { OutgoingParcel, ReceivedParcel } from "./parcels/parcel";
 export { ParcelSocket } from "./parcels/parcel-socket";
 export { CoalescedWrite } from "./coalesced-write";
 export { contextSetterOf } from "./node-internals";
-export { isForeignHost } from "./own-host";
+export { parseAddressRanges } from "./address-ranges";
+export { type HostRule, isForeignHost } from "./own-host";
 export { MessageSocket } from "./message-socket";
 export type { TrustedProxies } from "./proxy/proxied-connections";

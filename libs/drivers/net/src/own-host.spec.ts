@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { isForeignHost, isOwnHost, namesInHostsFile } from "./own-host";
+import { endingsInKubernetes, isForeignHost, isOwnHost, namesInHostsFile } from "./own-host";
 
 it.each([
   ["localhost:9644", true],
@@ -11,7 +11,12 @@ it.each([
   ["kafka.localhost", true],
   ["broker.streams.svc:9644", true],
   ["broker-0.broker.streams.svc.cluster.local.:9644", true],
+  ["shop-registry-1.shop_default:8081", true],
+  ["registry.team-a", true],
+  ["registry.dns.podman", true],
   ["Proxy.example:443", true],
+  ["evil.xn--p1ai", false],
+  ["evil-1.example", false],
   ["evil.example:9644", false],
   ["127.0.0.1.evil.example", false],
   ["localhost.evil.example", false],
@@ -30,21 +35,27 @@ it("reads the names of a hosts file", () => {
   expect(namesInHostsFile(text)).toEqual(["build-7.example.com", "build-7"]);
 });
 
+it("reads a pod's namespace and its cluster's domain from resolv.conf", () => {
+  const text = "nameserver 10.96.0.10\nsearch kafka.svc.k8s.example svc.k8s.example k8s.example\noptions ndots:5\n";
+  expect(endingsInKubernetes(text)).toEqual([".kafka", ".kafka.svc.k8s.example", ".kafka.pod.k8s.example"]);
+  expect(endingsInKubernetes("search corp.example\n")).toEqual([]);
+});
+
 describe("a request for an unknown name", () => {
-  const host = "registry.example:8081";
-  const isRejected = (localAddress: string, headers: object, rule = { names: [] as string[], isComplete: false }) =>
-    isForeignHost({ headers: { host, ...headers }, socket: { localAddress } }, rule);
+  const isRejected = (socket: object, rule = {}) =>
+    isForeignHost({ headers: { host: "registry.example:8081" }, socket }, rule);
 
-  it.each(["127.0.0.1", "::ffff:127.0.0.1", "::1"])("is rejected at %s", (address) => {
-    expect(isRejected(address, {})).toBe(true);
-  });
+  it.each(["127.0.0.1", "::ffff:127.0.0.1", "::1", "10.0.0.5"])(
+    "is rejected at %s until it is listed",
+    (localAddress) => {
+      expect(isRejected({ localAddress })).toBe(true);
+      expect(isRejected({ localAddress }, { names: ["registry.example"] })).toBe(false);
+    },
+  );
 
-  it.each([
-    ["a program", {}],
-    ["a web UI that proxies the server", { origin: `http://${host}`, referer: `http://${host}/ui` }],
-  ])("is rejected beyond loopback only once the names are listed, from %s", (_, headers) => {
-    expect(isRejected("10.0.0.5", headers)).toBe(false);
-    expect(isRejected("10.0.0.5", headers, { names: ["other.example"], isComplete: true })).toBe(true);
-    expect(isRejected("10.0.0.5", headers, { names: ["registry.example"], isComplete: true })).toBe(false);
+  it("is accepted beyond loopback if callers authenticate", () => {
+    expect(isRejected({ localAddress: "10.0.0.5" }, { authenticates: true })).toBe(false);
+    expect(isRejected({ localAddress: "10.0.0.5", authorized: true })).toBe(false);
+    expect(isRejected({ localAddress: "127.0.0.1" }, { authenticates: true })).toBe(true);
   });
 });

@@ -5,6 +5,7 @@ import { type ClientOptions, examineConnections, type SaslOptions } from "@molda
 import { Attempts } from "./attempts";
 import { type Claim, claimOf } from "./authorization-header";
 import { HttpError } from "./http-error";
+import { type CallerSocket, rejectPasswordsInClear } from "./passwords-in-clear";
 import { sameTenantCheck, type TenantSource } from "./same-tenant";
 
 export interface Caller {
@@ -36,6 +37,8 @@ export interface AuthenticatorOptions {
   readonly required?: boolean | undefined;
   /** The cluster's `sasl.oauthbearer.sub.claim.name`. Default: `sub`. */
   readonly subjectClaim?: string | undefined;
+  /** The addresses and ranges from which credentials are accepted without TLS, besides loopback. */
+  readonly tlsProxies?: readonly string[] | undefined;
   /** How long accepted credentials are cached. Default: 60 s. */
   readonly validMs?: number | undefined;
   /** Whether authentication includes `Caller.requireSameTenant`. A service that stores names of its own sets this. */
@@ -43,11 +46,13 @@ export interface AuthenticatorOptions {
 }
 
 /**
- * Identifies the caller of a request. Both methods reject with 40101, with 42901 after too many failures, or with 503 if the
+ * Identifies the caller of a request. The asynchronous methods reject with 40101, with 42901 after too many failures, or with 503 if the
  * cluster is unreachable.
  */
 export interface Authenticator {
   readonly required: boolean;
+  /** Throws 403 if the caller's credentials would cross the network in clear. `authenticate` includes this check. */
+  checkConnection(socket: CallerSocket): void;
   authenticate(request: IncomingMessage): Promise<Caller>;
   /** Authenticates the value of an `Authorization` header; `from` is the caller's address. */
   authenticateHeader(header: { authorization: string | undefined; from: string }): Promise<Caller>;
@@ -145,11 +150,17 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     return verifyOnce(key, claim, from);
   };
 
+  const checkConnection: Authenticator["checkConnection"] = (socket) => {
+    if (required) rejectPasswordsInClear(socket, options.tlsProxies);
+  };
+
   return {
     required,
+    checkConnection,
     authenticateHeader,
     async authenticate(request) {
       const { headers, socket } = request;
+      checkConnection(socket);
       const caller = await authenticateHeader({
         authorization: headers.authorization,
         from: socket.remoteAddress ?? "",

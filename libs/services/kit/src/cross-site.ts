@@ -1,25 +1,20 @@
 import type { IncomingMessage } from "node:http";
-import { isForeignHost } from "@moldau/net";
+import { type HostRule, isForeignHost } from "@moldau/net";
 import { HttpError } from "./http-error";
 
 export function isLoopback(host: string): boolean {
   return /^(?:(?:::ffff:)?127(?:\.\d+){3}|::1|localhost)$/i.test(host);
 }
 
-/**
- * Throws 403 for requests that a page of another site sends through a browser, either directly or by DNS rebinding.
- * `names` are additional host names of the service, such as the name of a reverse proxy. With `checksAllHosts`, no
- * other name is accepted (moldau.host.check=all).
- */
+/** Throws 403 for requests that a page of another site sends through a browser, either directly or by DNS rebinding. */
 export function rejectCrossSiteRequests(
   { headers, socket }: IncomingMessage,
-  names: readonly string[] = [],
-  checksAllHosts = false,
-  remedy = "start the service with --name",
+  rule: HostRule,
+  remedy = "add it to moldau.host.names, or with moldau up to moldau.admin.hosts",
 ): void {
   const { host = "", origin } = headers;
-  if (isForeignHost({ headers, socket }, { names, isComplete: checksAllHosts })) {
-    throw new HttpError(403, `the Host header ${host} is not allowed; if a proxy uses this name, ${remedy}`);
+  if (isForeignHost({ headers, socket }, rule)) {
+    throw new HttpError(403, `the Host header ${host} is not allowed; if it is a name of this server, ${remedy}`);
   }
   if (origin !== undefined && origin.replace(/^https?:\/\//, "") !== host) {
     throw new HttpError(403, `cross-origin requests from ${origin} are not allowed`);

@@ -32,6 +32,7 @@ export {
   type Route,
   sendError,
 } from "./routes";
+export { checkPlainListeners, rejectPasswordsInClear } from "./passwords-in-clear";
 export { type CallerPermissions, CLUSTER, PermissionCache } from "./permission-cache";
 export { reportToCluster } from "./report-to-cluster";
 export { Properties, type SettingSources } from "./settings/properties";

@@ -108,7 +108,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
   return {
     handle: createHandler({
       routes,
-      before: (request) => rejectCrossSiteRequests(request, names, options.checksAllHosts),
+      before: (request) => rejectCrossSiteRequests(request, { names, authenticates: authenticator.required }),
       telemetry: options,
       onCompleted: metrics.onCompleted,
     }),

@@ -41,10 +41,8 @@ export interface RestProxyOptions extends ServiceTelemetry {
   readonly registry?: Pick<RegistryOptions, "url" | "auth" | "tls"> | undefined;
   /** Absent for a proxy that works alone. */
   readonly peers?: PeerOptions | undefined;
-  /** Names by which a reverse proxy on this machine calls this one. */
+  /** Further DNS names that `Host` may have. */
   readonly names?: readonly string[] | undefined;
-  /** Whether requests of programs for other names are rejected beyond loopback too. Default: false. */
-  readonly checksAllHosts?: boolean | undefined;
   readonly producer?: Pick<ProducerOptions, "compression" | "lingerMs">;
   readonly consumer?: Pick<ConsumerOptions, "isolation" | "offsetReset" | "sessionTimeoutMs">;
   /** The default for instances without `auto.commit.enable`. Default: true. */

@@ -91,7 +91,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
       routes: [...probes, tracesRoute(settings, dispatcher.authenticator), ...served],
       contentType: CONTENT_TYPE,
       before(request) {
-        rejectCrossSiteRequests(request, settings.names, settings.checksAllHosts);
+        rejectCrossSiteRequests(request, { names: settings.names, authenticates: settings.requiresAuthentication });
         if (failure !== undefined) throw new HttpError(503, `this node has stopped: ${failure.message}`);
       },
       errorOf: (error) => httpErrorOf(error, settings.log),

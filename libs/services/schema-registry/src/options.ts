@@ -29,10 +29,10 @@ export interface NodeOptions extends ServiceTelemetry, Partial<typeof defaultSet
   url: string;
   /** Identifies the node across restarts; by default its URL. */
   nodeName?: string | undefined;
-  /** Names by which a proxy on this machine calls the registry. */
+  /** Further DNS names that `Host` may have. */
   names?: readonly string[] | undefined;
-  /** Whether requests of programs for other names are rejected beyond loopback too. Default: false. */
-  checksAllHosts?: boolean | undefined;
+  /** The addresses and ranges from which passwords are accepted without TLS, besides loopback. */
+  tlsProxies?: readonly string[] | undefined;
   /** The node's certificate and trusted CAs, for HTTPS. */
   tls?: TlsSettings | undefined;
   /** Whether callers must authenticate as users of the cluster. Default: true if `client` authenticates. */

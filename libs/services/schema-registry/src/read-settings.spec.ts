@@ -8,7 +8,7 @@ it("reads Confluent's file, then its variables, then flags, and names what it ig
       "kafkastore.topic=file",
       "resource.extension.class=io.confluent.dekregistry.DekRegistryResourceExtension",
       "debug=false",
-      "moldau.host.check=all",
+      "moldau.tls.proxies=10.0.0.0/8",
     ].join("\r\n"),
     env: {
       SCHEMA_REGISTRY_KAFKASTORE_TOPIC: "variable",
@@ -28,7 +28,7 @@ it("reads Confluent's file, then its variables, then flags, and names what it ig
     topic: "variable",
     groupId: "group",
     isEligible: false,
-    checksAllHosts: true,
+    tlsProxies: ["10.0.0.0/8"],
     defaults: { compatibilityLevel: "FULL" },
   });
   expect(warnings).toEqual(["debug has no effect here"]);
@@ -39,6 +39,7 @@ it.each([
   ["metadata.encoder.secret=s", /not supported/],
   ["kafkastore.connection.url=zookeeper:2181", /bootstrap.servers instead/],
   ["inter.instance.protocol=https", /no such one/],
+  ["authentication.method=BASIC\nlisteners=http://0.0.0.0:8081", /passwords to port 8081 without TLS/],
   ["mode.mutability=no", /expected true or false/],
   ["moldau.advertised.url=node:8081", /expected http/],
 ])("refuses %s", async (text, message) => {

@@ -1,10 +1,10 @@
 // Options from the configuration of Confluent's registry. Source: SchemaRegistryConfig.java.
 import type { KeyName } from "@moldau/base";
 import {
+  checkPlainListeners,
   clientOf,
   type DeclaredKeys,
   exactKeys,
-  exposedPasswords,
   listenersOf,
   needsAuthentication,
   type ProcessSettings,
@@ -48,6 +48,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const requiresAuthentication = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8081);
+  const tlsProxies = declared.get("moldau.tls.proxies");
   const scheme = declared.get("inter.instance.protocol");
   // This is the listener at which other nodes reach this one. HTTPS is preferred, because forwarded requests carry passwords.
   const own =
@@ -63,8 +64,8 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     alsoAt: listeners.filter((listener) => listener !== own),
     url: urlsOf(declared, "moldau.advertised.url")[0],
     advertised: { host: text("host.name"), port: declared.get("host.port") },
-    names: declared.get("moldau.host.names"),
-    checksAllHosts: declared.get("moldau.host.check") === "all",
+    names: [...declared.get("moldau.host.names"), ...listeners.map(({ host }) => host)],
+    tlsProxies,
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
@@ -92,7 +93,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
   const warnings = properties.withoutEffect(exactKeys(REGISTRY_KEYS));
-  if (requiresAuthentication) warnings.push(...exposedPasswords(listeners));
+  if (requiresAuthentication) warnings.push(...checkPlainListeners(listeners, tlsProxies));
   return { options, telemetryKeys, warnings };
 }
 

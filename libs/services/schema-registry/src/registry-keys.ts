@@ -20,11 +20,11 @@ export const REGISTRY_KEYS = {
     documentation:
       "Further host names of the registry, for the [`Host` check](../security/between-nodes.md#the-host-header).",
   },
-  "moldau.host.check": {
-    type: "string",
-    values: ["loopback", "all"],
-    defaultText: "`loopback`",
-    documentation: "`all` checks `Host` in every request, on all addresses.",
+  "moldau.tls.proxies": {
+    type: "list",
+    defaultText: "None",
+    documentation:
+      "The addresses and CIDR ranges of [proxies that terminate TLS](../security/between-nodes.md#passwords-over-http).",
   },
   "ssl.*": {
     type: "string",

@@ -116,7 +116,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
     handle: createHandler({
       routes,
       before(request, response) {
-        rejectCrossSiteRequests(request, settings.names, settings.checksAllHosts);
+        rejectCrossSiteRequests(request, { names: settings.names, authenticates: settings.requiresAuthentication });
         if (failure !== undefined) throw new HttpError(503, `This server has stopped: ${failure.message}`);
         if (acceptsKsqlJson(request)) response.setHeader("content-type", KSQL_JSON);
       },
@@ -162,7 +162,7 @@ function viewCopyRoutes({ store: { admin }, forwarder }: SqlNode, queries: Query
 
 /** Creates the parts of a server. They depend on each other, so some receive callbacks that refer to parts created later. */
 async function openNode(settings: NodeSettings): Promise<SqlNode> {
-  const { client, requiresAuthentication: required, subjectClaim } = settings;
+  const { client, requiresAuthentication: required, subjectClaim, tlsProxies } = settings;
   const functions = await loadFunctions(settings.functionsDir);
   const marks = new CommitMarks(() => store.admin, settings);
   const runtime = createRuntime(settings, () => node.runner, new CommitCuts(marks, () => store));
@@ -214,7 +214,7 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
     sharedIncidents: new SharedIncidents(store, incidents, settings),
     cleaner: new ClusterCleaner(store, groups, settings, sharedViews),
     processingLog,
-    authenticator: createAuthenticator({ client, required, subjectClaim, rejectsOtherTenants: true }),
+    authenticator: createAuthenticator({ client, required, subjectClaim, tlsProxies, rejectsOtherTenants: true }),
     authorizer: new Authorizer(settings),
     acls,
     clients,

@@ -54,10 +54,10 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   /** The folder with the operator's functions. */
   functionsDir?: string | undefined;
   processingLogTopic?: string | undefined;
-  /** Names by which a proxy on this machine calls the server. */
+  /** Further DNS names that `Host` may have. */
   names?: readonly string[] | undefined;
-  /** Whether requests of programs for other names are rejected beyond loopback too. */
-  checksAllHosts?: boolean | undefined;
+  /** The addresses and ranges from which passwords are accepted without TLS, besides loopback. */
+  tlsProxies?: readonly string[] | undefined;
   /** The server's certificate and trusted CAs, for HTTPS. */
   tls?: TlsSettings | undefined;
   /** Whether callers must authenticate as users of the cluster. Default: true if `client` authenticates. */

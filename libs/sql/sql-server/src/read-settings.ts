@@ -6,10 +6,10 @@ import type { KeyName } from "@moldau/base";
 import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import type { RegistryOptions } from "@moldau/serdes";
 import {
+  checkPlainListeners,
   clientOf,
   endpointOf,
   exactKeys,
-  exposedPasswords,
   listenersOf,
   needsAuthentication,
   type ProcessSettings,
@@ -48,6 +48,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   const client = { ...cluster, clientId: "moldau-sql" };
   const requiresAuthentication = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8088);
+  const tlsProxies = declared.get("moldau.tls.proxies");
   // HTTPS if possible: forwarded requests carry passwords.
   const own = listeners.find(({ tls }) => tls !== undefined) ?? listeners[0]!;
   const serviceId = text("ksql.service.id") ?? defaultSettings.serviceId;
@@ -73,8 +74,8 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     alsoAt: listeners.filter((listener) => listener !== own),
     postgres,
     url,
-    names: declared.get("moldau.host.names"),
-    checksAllHosts: declared.get("moldau.host.check") === "all",
+    names: [...declared.get("moldau.host.names"), ...listeners.map(({ host }) => host)],
+    tlsProxies,
     client,
     requiresAuthentication,
     subjectClaim: text("sasl.oauthbearer.sub.claim.name"),
@@ -107,7 +108,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   if (!createsLogTopic)
     warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
   if (requiresAuthentication)
-    warnings.push(...exposedPasswords([...listeners, ...(postgres ? [{ ...own, ...postgres }] : [])]));
+    warnings.push(...checkPlainListeners([...listeners, ...(postgres ? [{ ...own, ...postgres }] : [])], tlsProxies));
   return { options, telemetryKeys, warnings };
 }
 

@@ -43,10 +43,15 @@ export const SERVER_KEYS = {
   },
   "moldau.host.names": {
     type: "list",
-    defaultText: "None, `loopback`",
+    defaultText: "None",
     documentation: "The [accepted names](security.md#browsers) in `Host`.",
   },
-  "moldau.host.check": { type: "string", values: ["loopback", "all"] },
+  "moldau.tls.proxies": {
+    type: "list",
+    defaultText: "None",
+    documentation:
+      "The addresses and CIDR ranges of [proxies that terminate TLS](../security/between-nodes.md#passwords-over-http).",
+  },
   "ksql.service.id": { type: "string", defaultText: code(defaults.serviceId), documentation: "The service." },
   "ksql.schema.registry.url": {
     type: "list",

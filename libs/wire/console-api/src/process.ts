@@ -104,6 +104,8 @@ export interface ClusterSource<Span> {
 export interface ConsoleSettings {
   /** Visitors must log in, and those from other machines must use HTTPS. */
   requiresLogin: boolean;
+  /** The addresses and ranges of the proxies that terminate TLS. */
+  tlsProxies?: string[];
   /** `moldau.console.access=network`. */
   isForNetwork: boolean;
   allowsWrites: boolean;

@@ -51,13 +51,15 @@ export async function checkUnits(task: Task, network: Network): Promise<void> {
       "orders",
       "--command-config=/etc/moldau/registry-client.properties",
     );
-    const [registry, rest] = ["http://node-2.example:8081", "http://node-3.example:8082"];
+    const [registry, rest] = ["https://node-2.example:8081", "https://node-3.example:8082"];
+    const tls = "--tls-keystore /etc/moldau/server-tls/keystore.pem";
+    const ca = readFileSync(join(machines[0]!.etc, "server-tls/ca.crt"));
     const services = [
-      await startUnit(task, machines[2]!, "moldau-rest", `--listen 0.0.0.0:8082 --registry ${registry}`),
-      await startUnit(task, machines[1]!, "moldau-registry", "--listen 0.0.0.0:8081"),
+      await startUnit(task, machines[2]!, "moldau-rest", `--listen 0.0.0.0:8082 --registry ${registry} ${tls}`),
+      await startUnit(task, machines[1]!, "moldau-registry", `--listen 0.0.0.0:8081 ${tls}`),
     ];
-    for (const url of [registry, rest]) await eventually(() => ask(`${url}/readyz`));
-    await produceWithSchema({ rest, registry, topic: "orders" }, { auth: "admin:secret" });
+    for (const url of [registry, rest]) await eventually(() => ask(`${url}/readyz`, { ca }));
+    await produceWithSchema({ rest, registry, topic: "orders" }, { auth: "admin:secret", ca });
     for (const unit of [...services, ...nodes]) await unit.stop(unit.stopSeconds);
   });
 }

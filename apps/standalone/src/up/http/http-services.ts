@@ -30,6 +30,8 @@ export interface ServiceEnvironment {
   readonly dataDir: string;
   /** The log directories of the brokers. */
   readonly logDirs?: readonly string[];
+  /** Further DNS names that `Host` may have. */
+  readonly names?: readonly string[] | undefined;
   readonly servesTenants?: boolean | undefined;
   readonly sql?: SqlFlags;
   readonly log: Logger;
@@ -168,6 +170,7 @@ export class HttpServices {
     return openRegistry({
       client: await this.administrator("moldau-registry"),
       url: this.urls.registry!,
+      names: this.environment.names,
       tls: secure?.tls,
       subjectClaim: this.environment.subjectClaim,
       nodeName: "moldau-up",
@@ -194,7 +197,8 @@ export class HttpServices {
     };
     // The password file may have been removed, which must not stop the proxy.
     const reportingClient = await this.administrator(client.clientId).catch(() => undefined);
-    return openRestProxy({ client, reportingClient, authentication, registry, ...this.telemetryOf("rest") });
+    const { names } = this.environment;
+    return openRestProxy({ names, client, reportingClient, authentication, registry, ...this.telemetryOf("rest") });
   }
 
   private async openSql(onWork: (hasWork: boolean) => void): Promise<Service> {
@@ -206,6 +210,7 @@ export class HttpServices {
       return {
         client,
         url: this.urls.sql!,
+        names: this.environment.names,
         tls: secure?.tls,
         subjectClaim,
         nodeName: "moldau-up",
@@ -227,6 +232,7 @@ export class HttpServices {
       ...flags,
       client,
       url: url!,
+      names: this.environment.names,
       registryUrl,
       ca: secure?.ca,
       subjectClaim,

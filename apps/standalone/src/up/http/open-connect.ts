@@ -21,6 +21,7 @@ export interface Traces {
 export interface ConnectEnvironment extends ConnectFlags {
   readonly client: WorkerConfig["client"];
   readonly url: string;
+  readonly names?: readonly string[] | undefined;
   readonly registryUrl: string | undefined;
   /** The CA of a secured cluster, as PEM text or as a path. */
   readonly ca: string | undefined;
@@ -66,6 +67,7 @@ export async function openConnect(environment: ConnectEnvironment): Promise<Serv
     ...config,
     env: process.env,
     url,
+    hostNames: [...config.hostNames, ...(environment.names ?? [])],
     instanceId: "moldau-up",
     startsOnDemand: true,
     defaultRegistry,

@@ -35,11 +35,12 @@ export class Dispatcher {
     private readonly herder: Herder,
     private readonly forwarder: Forwarder,
   ) {
-    const { client, requiresAuthentication, subjectClaim } = herder.settings;
+    const { client, requiresAuthentication, subjectClaim, tlsProxies } = herder.settings;
     this.authenticator = createAuthenticator({
       client,
       required: requiresAuthentication,
       subjectClaim,
+      tlsProxies,
       rejectsOtherTenants: true,
     });
   }

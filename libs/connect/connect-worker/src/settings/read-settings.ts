@@ -1,9 +1,9 @@
 import { type ConfigOf, requireConfig } from "@moldau/connect";
 import { isRuntimeKey, readRuntimeConfig, runtimeKeys } from "@moldau/connect-tasks";
 import {
+  checkPlainListeners,
   clientOf,
   type Endpoint,
-  exposedPasswords,
   isLoopback,
   listenersOf,
   needsAuthentication,
@@ -96,8 +96,8 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
     env: sources.env,
     requiresAuthentication: needsAuthentication(properties, cluster),
     subjectClaim: keys["sasl.oauthbearer.sub.claim.name"] || undefined,
-    hostNames: keys["moldau.host.names"] ?? [],
-    checksAllHosts: keys["moldau.host.check"] === "all",
+    hostNames: [...(keys["moldau.host.names"] ?? []), ...listeners.map(({ host }) => host)],
+    tlsProxies: keys["moldau.tls.proxies"] ?? [],
     listeners,
     advertised: { host: keys["rest.advertised.host.name"] || undefined, port: keys["rest.advertised.port"] },
   };
@@ -141,8 +141,11 @@ function endpointsOf(properties: Properties, keys: Keys): Endpoint[] {
   return [advertised, ...endpoints.filter((endpoint) => endpoint !== advertised)];
 }
 
-function warningsOf({ listeners, requiresAuthentication, providerKeys }: WorkerConfig, keys: Keys): string[] {
-  const warnings = requiresAuthentication ? exposedPasswords(listeners) : [];
+function warningsOf(
+  { listeners, requiresAuthentication, tlsProxies, providerKeys }: WorkerConfig,
+  keys: Keys,
+): string[] {
+  const warnings = requiresAuthentication ? checkPlainListeners(listeners, tlsProxies) : [];
   if (
     !requiresAuthentication &&
     listeners.some(({ host, tls }) => !isLoopback(host) && tls?.clientAuth !== "required")

@@ -83,11 +83,10 @@ export const workerKeys = {
   },
   "sasl.oauthbearer.sub.claim.name": { type: "string", documentation: "The claim of a token that names the caller." },
   "moldau.host.names": { type: "list", documentation: "Further names that are allowed in the `Host` header." },
-  "moldau.host.check": {
-    type: "string",
-    values: ["loopback", "all"],
-    default: "loopback",
-    documentation: "The connections whose `Host` header is checked.",
+  "moldau.tls.proxies": {
+    type: "list",
+    documentation:
+      "The addresses and CIDR ranges of [proxies that terminate TLS](../security/between-nodes.md#passwords-over-http).",
   },
   "moldau.log.level": {
     type: "string",

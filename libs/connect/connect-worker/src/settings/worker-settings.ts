@@ -27,7 +27,7 @@ export interface WorkerConfig extends Pick<ServiceTelemetry, "tracing" | "standa
   readonly requiresAuthentication: boolean;
   readonly subjectClaim: string | undefined;
   readonly hostNames: readonly string[];
-  readonly checksAllHosts: boolean;
+  readonly tlsProxies: readonly string[];
   /** The first one is advertised to the other workers. */
   readonly listeners: readonly Endpoint[];
   readonly advertised: { readonly host: string | undefined; readonly port: number | undefined };

@@ -132,7 +132,7 @@ export const moldauRows = {
     type: "list",
     default: [],
     documentation:
-      "DNS names by which probes and scrapes reach the admin port, besides addresses and local names. If empty, other names are rejected only on loopback.",
+      "Further DNS names by which requests reach the admin port, and the services of moldau up. Addresses, local names and the hosts of the listeners are always accepted.",
   },
   "moldau.console.access": {
     type: "string",
@@ -153,6 +153,12 @@ export const moldauRows = {
     type: "list",
     default: [],
     documentation: "With moldau.console.access=network: the DNS names by which browsers reach the console.",
+  },
+  "moldau.tls.proxies": {
+    type: "list",
+    default: [],
+    documentation:
+      "IP addresses and CIDR ranges of the proxies that terminate TLS. The console accepts passwords from them over plain HTTP.",
   },
   "moldau.console.client.config": {
     type: "string",

@@ -1,7 +1,8 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { join } from "node:path";
-import { type Config, listenerSecurity } from "@moldau/config";
+import { type Config, ConfigError, listenerSecurity } from "@moldau/config";
 import type { ClusterSource, ConsoleOptions, ConsoleSettings } from "@moldau/console-api";
+import { parseAddressRanges } from "@moldau/net";
 import type { FinishedSpan, Logger } from "@moldau/telemetry";
 
 interface OpenConsole {
@@ -40,6 +41,11 @@ export function mountConsole(
   },
 ): ConsoleMount {
   const access = config.string("moldau.console.access");
+  try {
+    parseAddressRanges("moldau.tls.proxies", config.list("moldau.tls.proxies"));
+  } catch (error) {
+    throw new ConfigError((error as Error).message);
+  }
   let opened: Promise<OpenConsole> | undefined;
   return {
     refusal(isBeyondLoopback) {
@@ -62,6 +68,7 @@ function settingsOf(config: Config, { registry = "", sql = "", connect = "" }: S
   const certificates = config.string("moldau.cluster.certificates");
   return {
     requiresLogin: isForNetwork && !config.boolean("moldau.cluster.insecure"),
+    tlsProxies: config.list("moldau.tls.proxies"),
     isForNetwork,
     allowsWrites: config.boolean("moldau.console.writes"),
     hosts: isForNetwork ? config.list("moldau.console.hosts") : [],

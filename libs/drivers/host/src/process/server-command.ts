@@ -5,6 +5,7 @@ import { createTelemetry, querySpans } from "@moldau/telemetry";
 import { startAdminServer, type AdminServer } from "../admin-server";
 import { type LoadConsole, mountConsole } from "../console/mount-console";
 import { startHost } from "../host";
+import { httpNamesOf } from "../http-names";
 import { adminAddress } from "../protection/decide";
 import { directoriesOf } from "../protection/earlier-data";
 import { refuseDataOfKafka } from "../kafka-data";
@@ -133,7 +134,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
         admin = await startAdminServer({
           ...address,
           tls: host.security.tls,
-          names: config.list("moldau.admin.hosts"),
+          names: httpNamesOf(config),
           console:
             options.console &&
             mountConsole(options.console, {

@@ -1,7 +1,6 @@
-import { BlockList, isIP } from "node:net";
 import { type Config, ConfigError } from "@moldau/config";
 import { isForControllers, parseListeners } from "@moldau/host";
-import type { TrustedProxies } from "@moldau/net";
+import { parseAddressRanges, type TrustedProxies } from "@moldau/net";
 
 const ADDRESSES = "moldau.proxy.protocol.addresses";
 const LISTENERS = "moldau.proxy.protocol.listeners";
@@ -15,19 +14,12 @@ export function trustedProxies(config: Pick<Config, "list" | "boolean">, listene
   const named = namedListeners(config);
   const applies = named.length > 0 ? named.includes(listener) : !isForControllers(config, listener);
   if (ranges.length === 0 || !applies) return undefined;
-  const trusted = new BlockList();
-  for (const range of ranges) {
-    const [, address = "", prefix] = /^([^/%]+)(?:\/(\d+))?$/.exec(range) ?? [];
-    const bits = isIP(address) === 6 ? 128 : 32;
-    if (isIP(address) === 0 || Number(prefix ?? bits) > bits) {
-      throw new ConfigError(`${ADDRESSES}: "${range}" is neither an IP address nor a range such as 10.0.0.0/24`);
-    }
-    trusted.addSubnet(address, Number(prefix ?? bits), familyOf(address));
+  const requiresHeader = config.boolean("moldau.proxy.protocol.required");
+  try {
+    return { includes: parseAddressRanges(ADDRESSES, ranges), requiresHeader };
+  } catch (error) {
+    throw new ConfigError((error as Error).message);
   }
-  return {
-    includes: (address) => trusted.check(address, familyOf(address)),
-    requiresHeader: config.boolean("moldau.proxy.protocol.required"),
-  };
 }
 
 /** @throws ConfigError if the protocol is requested for a listener on which it would have no effect */
@@ -44,8 +36,4 @@ export function checkProxiedListeners(config: Pick<Config, "list">): void {
 
 function namedListeners(config: Pick<Config, "list">): string[] {
   return config.list(LISTENERS).map((name) => name.toUpperCase());
-}
-
-function familyOf(address: string): "ipv4" | "ipv6" {
-  return address.includes(":") ? "ipv6" : "ipv4";
 }

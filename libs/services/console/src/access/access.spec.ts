@@ -11,14 +11,18 @@ import { Sessions } from "./sessions";
 
 describe("a request from another machine", () => {
   /** The sockets are never connected. */
-  const asking = (host: string, socket: Socket) => () => {
-    const request = new IncomingMessage(Object.defineProperty(socket, "remoteAddress", { value: "192.0.2.7" }));
-    request.headers = { host };
-    guard(request, new ServerResponse(request), { hosts: ["Console.example"], requiresLogin: true });
-  };
+  const asking =
+    (host: string, socket: Socket, tlsProxies: string[] = []) =>
+    () => {
+      const request = new IncomingMessage(Object.defineProperty(socket, "remoteAddress", { value: "192.0.2.7" }));
+      request.headers = { host };
+      guard(request, new ServerResponse(request), { hosts: ["Console.example"], requiresLogin: true, tlsProxies });
+    };
   const encrypted = () => new TLSSocket(new Socket()).destroy();
 
   it("needs HTTPS", () => expect(asking("console.example", new Socket())).toThrow("use https"));
+  it("needs no HTTPS from a declared proxy", () =>
+    expect(asking("console.example", new Socket(), ["192.0.2.0/24"])).not.toThrow());
   it.each(["console.example:9644", "192.0.2.1", "[2001:db8::1]:9644"])("may call it %s", (host) =>
     expect(asking(host, encrypted())).not.toThrow(),
   );

@@ -1,8 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP } from "node:net";
-import { TLSSocket } from "node:tls";
 import type { ConsoleSettings } from "@moldau/console-api";
-import { HttpError, isLoopback, rejectCrossSiteRequests } from "@moldau/services-kit";
+import { HttpError, rejectCrossSiteRequests, rejectPasswordsInClear } from "@moldau/services-kit";
 
 /** The Content Security Policy forbids inline code, other origins and frames. With Trusted Types, no string can become markup. */
 const policy = [
@@ -34,12 +33,11 @@ const headers = new Map([
 export function guard(
   request: IncomingMessage,
   response: ServerResponse,
-  { hosts, requiresLogin }: Pick<ConsoleSettings, "hosts" | "requiresLogin">,
+  { hosts, requiresLogin, tlsProxies }: Pick<ConsoleSettings, "hosts" | "requiresLogin" | "tlsProxies">,
 ): void {
   response.setHeaders(headers);
   const { socket, method } = request;
-  // The Host header is checked on every address, not only on loopback, because a container's port is published on the loopback
-  // of its machine.
+  // Only browsers call the console, so it accepts none of the local names by which programs reach the other services.
   const name = (request.headers.host ?? "").toLowerCase().replace(/:\d+$/, "");
   const isKnown =
     name === "localhost" ||
@@ -50,13 +48,8 @@ export function guard(
       403,
       `the Host header ${name} is not allowed; use the console's address, or set moldau.console.access=network and add the name to moldau.console.hosts`,
     );
-  rejectCrossSiteRequests(request, hosts);
-  if (requiresLogin && !(socket instanceof TLSSocket) && !isLoopback(socket.remoteAddress ?? "")) {
-    throw new HttpError(
-      403,
-      "use https, since passwords would cross the network; the admin port has it with moldau.cluster.certificates",
-    );
-  }
+  rejectCrossSiteRequests(request, { names: hosts });
+  if (requiresLogin) rejectPasswordsInClear(socket, tlsProxies);
   // A form of another site cannot send this type.
   if (method === "POST" && !/^application\/json(;|$)/i.test(request.headers["content-type"] ?? "")) {
     throw new HttpError(415, "send the body as application/json");

@@ -5,7 +5,6 @@ import { type ClientOptions, optionsFromProperties } from "@moldau/client";
 import { registryCredentials } from "@moldau/http-client";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 import type { ListenOptions } from "../listen";
-import { isLoopback } from "../cross-site";
 import type { ServiceKeys } from "./declared-keys";
 import type { Properties } from "./properties";
 
@@ -133,12 +132,6 @@ function tlsOf(properties: Properties): TlsSettings {
   if (mode === "true") keys.set("ssl.client.auth", "required");
   else keys.set("ssl.client.auth", mode === undefined || mode === "false" ? "none" : mode);
   return tlsSettingsOf((key) => keys.get(key));
-}
-
-/** The warning, if any, for a service whose callers authenticate. */
-export function exposedPasswords(listeners: readonly Endpoint[]): string[] {
-  const isExposed = listeners.some(({ host, tls }) => !tls && !isLoopback(host));
-  return isExposed ? ["callers send their passwords without TLS; set ssl.keystore.location and an https listener"] : [];
 }
 
 /** Replaces a wildcard host by an address of this machine. It avoids the host name, which other containers often cannot resolve. */

@@ -67,11 +67,11 @@ export const PROXY_KEYS = {
     documentation:
       "Further host names of the proxy, for the [`Host` check](../security/between-nodes.md#the-host-header). On the command line: `--name`.",
   },
-  "moldau.host.check": {
-    type: "string",
-    values: ["loopback", "all"],
-    defaultText: "`loopback`",
-    documentation: "`all` checks `Host` in every request, on all addresses.",
+  "moldau.tls.proxies": {
+    type: "list",
+    defaultText: "None",
+    documentation:
+      "The addresses and CIDR ranges of [proxies that terminate TLS](../security/between-nodes.md#passwords-over-http).",
   },
   "producer.compression.type": {
     type: "string",

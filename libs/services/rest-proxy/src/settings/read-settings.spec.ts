@@ -4,7 +4,7 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
   const { options, warnings } = await readSettings({
     text: "bootstrap.servers=PLAINTEXT://a:1, b:2\r\nhost.name=file\r\nid=x\r\nconsumer.instance.timeout.ms=5\r\n",
     env: {
-      KAFKA_REST_MOLDAU_HOST_CHECK: "all",
+      KAFKA_REST_MOLDAU_TLS_PROXIES: "10.0.0.0/8",
       KAFKA_REST_HOST_NAME: "variable",
       KAFKA_REST_LISTENERS: "http://:1",
       KAFKA_REST_PORT: "tcp://service:8082",
@@ -17,8 +17,7 @@ it("reads a file, then variables, then flags, and names what it ignores", async 
     listeners: [{ host: "::1", port: 2 }],
     peers: { host: "variable" },
     limits: { instanceIdleMs: 5 },
-    checksAllHosts: true,
-    authentication: { required: false },
+    authentication: { required: false, tlsProxies: ["10.0.0.0/8"] },
   });
   expect(warnings).toEqual(["id has no effect here"]);
 });

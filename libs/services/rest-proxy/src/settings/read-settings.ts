@@ -2,10 +2,10 @@
 import type { KeyName } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import {
+  checkPlainListeners,
   clientOf,
   type DeclaredKeys,
   exactKeys,
-  exposedPasswords,
   listenersOf,
   needsAuthentication,
   type ProcessSettings,
@@ -50,15 +50,15 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const required = needsAuthentication(properties, client);
   const listeners = listenersOf(properties, 8082);
+  const tlsProxies = declared.get("moldau.tls.proxies");
   const limits = Object.entries(limitKeys).map(([name, key]) => [name, declared.get(key)]);
   const options: StartOptions = {
     client,
     listeners,
-    authentication: { required, subjectClaim: declared.get("sasl.oauthbearer.sub.claim.name") },
+    authentication: { required, tlsProxies, subjectClaim: declared.get("sasl.oauthbearer.sub.claim.name") },
     registry: await registryOf(properties, client, required),
     peers: peersOf(declared),
-    names: declared.get("moldau.host.names"),
-    checksAllHosts: declared.get("moldau.host.check") === "all",
+    names: [...declared.get("moldau.host.names"), ...listeners.map(({ host }) => host)],
     producer: {
       compression: declared.get("producer.compression.type"),
       lingerMs: declared.get("producer.linger.ms"),
@@ -73,7 +73,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
   const warnings = properties.withoutEffect(exactKeys(PROXY_KEYS));
-  if (required) warnings.push(...exposedPasswords(listeners));
+  if (required) warnings.push(...checkPlainListeners(listeners, tlsProxies));
   return { options, telemetryKeys, warnings };
 }
 

@@ -55,11 +55,12 @@ export class Dispatcher {
     /** Undefined unless the node serves tenants. */
     private readonly tenants: TenantStores | undefined,
   ) {
-    const { client, requiresAuthentication, subjectClaim } = store.settings;
+    const { client, requiresAuthentication, subjectClaim, tlsProxies } = store.settings;
     this.authenticator = createAuthenticator({
       client,
       required: requiresAuthentication,
       subjectClaim,
+      tlsProxies,
       rejectsOtherTenants: tenants === undefined,
     });
     this.sharedTopics = new SharedTopics(store.admin);

@@ -60,6 +60,7 @@ export class Startup {
 
   /** The cluster verifies the password itself, so the server cannot offer SCRAM, which would hide it. */
   async authenticate(user: string, authenticator: Authenticator): Promise<Identity> {
+    authenticator.checkConnection(this.channel.socket);
     const authorization = authenticator.required ? await this.authorizationOf(user) : undefined;
     const caller = await authenticator.authenticateHeader({ authorization, from: this.socket.remoteAddress ?? "" });
     return { caller, authorization };

@@ -16,7 +16,7 @@ const END_WAIT_MS = 500;
 export async function relay({ request, response }: Exchange, server: ServerProcess, port: number): Promise<void> {
   if (response.destroyed) return;
   const { method, url: path, socket } = request;
-  const caller = [server.secret, socket.remoteAddress, socket.localAddress].join();
+  const caller = [server.secret, socket.remoteAddress, socket.localAddress, "encrypted" in socket].join();
   const headers = { host: "", ...endToEnd(request.headers), [RELAY_HEADER]: caller };
   const outgoing = send({ host: "127.0.0.1", port, agent: server.agent, method, path, headers, setHost: false });
   const closed = new AbortController();

@@ -38,16 +38,17 @@ async function start({ options, secret, probation }: HostMessage & { kind: "star
 }
 
 /**
- * Checks that the request comes from the host, which knows `secret`. It then gives the socket the original caller's addresses,
- * on which the limit of failed authentications and the check of `Host` depend.
+ * Checks that the request comes from the host, which knows `secret`. It then gives the socket the original caller's addresses
+ * and whether it uses TLS. The limit of failed authentications and the checks of `Host` and of passwords in clear depend on them.
  */
 function adoptCaller({ headers, socket }: IncomingMessage, secret: string): boolean {
-  const [given = "", remoteAddress, localAddress] = String(headers[RELAY_HEADER]).split(",");
+  const [given = "", remoteAddress, localAddress, encrypted] = String(headers[RELAY_HEADER]).split(",");
   const [actual, expected] = [Buffer.from(given), Buffer.from(secret)];
   if (actual.length !== expected.length || !timingSafeEqual(actual, expected)) return false;
   Object.defineProperties(socket, {
     remoteAddress: { value: remoteAddress, configurable: true },
     localAddress: { value: localAddress, configurable: true },
+    encrypted: { value: encrypted === "true", configurable: true },
   });
   return true;
 }

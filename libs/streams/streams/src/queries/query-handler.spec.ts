@@ -45,7 +45,7 @@ test("keys that look like path segments are forwarded unchanged", async () => {
   expect((await query("/counts/a%2Fb?fromMs=1")).body).toBe("/state/counts/a%2Fb?fromMs=1");
 });
 
-test("without authentication, a foreign Host is rejected on loopback", async () => {
+test("without authentication, a foreign Host is rejected", async () => {
   const open = await startInstance({});
   expect((await open("/counts/k", "other.example.com")).status).toBe(403);
   expect((await open("/counts/k", "app.example.com:8080")).status).toBe(200);

@@ -48,13 +48,13 @@ export function createQueryHandler(
 ): QueryHandler {
   const options = readQueryHandlerOptions(given);
   const http = new HttpClient({ isDirect: true, tls: () => options.tls });
-  const hostRule = { names: ownHost === undefined ? [] : [new URL(ownHost).hostname], isComplete: false };
+  const hostRule = { names: ownHost === undefined ? [] : [new URL(ownHost).hostname] };
   for (const store of options.stores ?? []) findStore(topology, store);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (options.authenticate !== undefined && (await options.authenticate(request)) !== true) {
       throw new HttpError(401, "The request is not authenticated.");
     }
-    // Without authentication, a web page could read a loopback port through DNS rebinding.
+    // Without authentication, a web page could read the stores through DNS rebinding.
     if (options.authenticate === undefined && isForeignHost(request, hostRule)) {
       throw new HttpError(
         403,
