@@ -84,7 +84,7 @@ it.each([
   ["sql", "KSQL", "moldau-sql", "SQL server", "/info", {}],
   ["cli connect worker", "CONNECT", "moldau-connect", "connect worker", "/connectors", workerKeys],
 ])("%s logs JSON, continues a trace, and stops on SIGTERM", async (command, prefix, service, title, path, keys) => {
-  const { child, output, ready, exited } = launch(command, prefix, { ...keys, LISTENRES: "x" });
+  const { child, output, ready, exited } = launch(command, prefix, { ...keys, DEBUG: "x" });
   const url = await ready();
   for (const sampled of ["01", "00"]) {
     const headers = { traceparent: `00-${traceId}-${parentSpanId}-${sampled}` };
@@ -96,7 +96,7 @@ it.each([
   expect(output.stdout).toBe(`${title} ready: ${url}\n`);
   const lines = linesOf(output.stderr);
   for (const line of lines) expect(line).toMatchObject({ service, time: expect.stringMatching(/^\d{4}-.*Z$/) });
-  expect(lines[0]).toMatchObject({ level: "warn", msg: "listenres has no effect here; did you mean listeners?" });
+  expect(lines[0]).toMatchObject({ level: "warn", msg: "debug has no effect here" });
   expect(lines).toContainEqual(expect.objectContaining({ msg: "stopping", reason: "SIGTERM" }));
   const resource = { attributes: expect.arrayContaining([{ key: "service.name", value: { stringValue: service } }]) };
   expect(spans).toMatchObject([{ name: `GET ${path}`, kind: SERVER_KIND, traceId, parentSpanId, resource }]);

@@ -51,7 +51,6 @@ const cases: Record<string, Case> = {
       "unknown key confluent.balancer.enable (file",
       "unknown key confluent.license.topic.replication.factor",
       "unknown key cruise.control.metrics.reporter.bootstrap.servers",
-      "unknown key log.retention.hour: did you mean log.retention.hours?",
     ],
     warnings: ["metric.reporters has no effect: metrics are at /metrics"],
   },
@@ -61,7 +60,7 @@ const cases: Record<string, Case> = {
   },
   "chart.properties": {
     values: { "log.dirs": "/bitnami/kafka/data", "node.id": "0", "inter.broker.listener.name": "INTERNAL" },
-    mistakes: ["unknown key logs.dir: did you mean log.dir?"],
+    mistakes: ["logs.dir has no effect"],
   },
   "operator.properties": {
     refused: ["listener REPLICATION-9091: SSL needs ssl.keystore", "ssl.client.auth=required needs ssl.truststore"],

@@ -33,6 +33,33 @@ describe("files", () => {
     expect(message).toContain(`log.segment.bytes: "1kb" is not a whole number (of bytes) (file ${path} line 4)`);
   });
 
+  it.each([
+    ["authoriser.class.name", "did you mean authorizer.class.name?"],
+    ["authorizer.class", "did you mean authorizer.class.name?"],
+    ["remote.log.storage.system.enabled", "did you mean remote.log.storage.system.enable?"],
+    ["create.topics.policy.class.name", "did you mean create.topic.policy.class.name?"],
+    ["listener.name.client.ssl.client.auht", "did you mean listener.name.client.ssl.client.auth?"],
+    ["listeners.name.client.plain.sasl.jaas.config", "did you mean listener.name.client.plain.sasl.jaas.config?"],
+    ["moldau.cluster.certificate", "did you mean moldau.cluster.certificates?"],
+    ["moldau.remote.storage.bucket.name", "CHANGELOG.md"],
+  ])("%s stops the start in a file, as an option and as a variable", (key, hint) => {
+    const variable = key.toUpperCase().replaceAll(".", "_");
+    const variables = key.startsWith("moldau.") ? [""] : ["MOLDAU_", "KAFKA_", "KAFKA_CFG_"];
+    for (const sources of [
+      { file: file("typo.properties", `${key}=x\n`) },
+      { overrides: options([key, "x"]) },
+      ...variables.map((prefix) => ({ env: { [prefix + variable]: "x" } })),
+    ])
+      expect(refusal(sources)).toContain(hint);
+  });
+
+  it("lets a config provider read a variable that resembles a key", () => {
+    const provider = "org.apache.kafka.common.config.provider.EnvVarConfigProvider";
+    const text = `config.providers=env\nconfig.providers.env.class=${provider}\nbroker.rack=\${env:MOLDAU_BROKER_RACKS}\n`;
+    const config = loadConfig({ file: file("rack.properties", text), env: { MOLDAU_BROKER_RACKS: "a" } });
+    expect([config.string("broker.rack"), config.mistakes()]).toEqual(["a", []]);
+  });
+
   it("an empty option withdraws an unknown key of the file, and no other", () => {
     const path = file("zookeeper.properties", "zookeeper.connect=zoo:2181\n");
     const overrides = options(["zookeeper.connect", ""]);
@@ -62,8 +89,7 @@ describe("files", () => {
     ]);
     const wrong = file("y.yaml", "node:\n  id: 1\n  ids: 2\n");
     const mistake = `unknown key node.ids: did you mean node.id? (file ${wrong} line 3)`;
-    expect(loadConfig({ file: wrong }).warnings()).toEqual([mistake]);
-    expect(refusal({ file: wrong, strict: true })).toBe(mistake);
+    expect(refusal({ file: wrong })).toBe(mistake);
   });
 
   it("reports a missing or malformed file", () => {
@@ -163,8 +189,8 @@ describe("environment", () => {
       "ports",
       "d",
     ]);
-    expect(loadConfig({ env: { MOLDAU_NUM_PARTITION: "1" } }).mistakes()).toEqual([
-      "unknown key num.partition: did you mean num.partitions? (environment MOLDAU_NUM_PARTITION)",
+    expect(loadConfig({ env: { MOLDAU_VERSION: "1" } }).mistakes()).toEqual([
+      expect.stringContaining("MOLDAU_VERSION"),
     ]);
   });
 

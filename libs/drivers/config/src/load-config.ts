@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { type CheckedKey, InvariantError, nearestName, removedVariableProblem } from "@moldau/base";
+import { type CheckedKey, InvariantError, removedVariableProblem } from "@moldau/base";
 import { ConfigError } from "./config-error";
 import {
   type AnyNodeKey,
@@ -33,6 +33,7 @@ import { ImageSetup } from "./sources/image-setup";
 import { mountedConfigFile } from "./sources/mounted-files";
 import { readConfigFile } from "./sources/read-config-file";
 import { settingsOfShell } from "./sources/shell-variables";
+import { fatalKeyProblem, unknownKeyWarning } from "./unknown-keys";
 
 export interface ConfigSources {
   /** A .properties, .yaml or .json file. */
@@ -79,8 +80,8 @@ interface Findings {
 /**
  * Reads and validates the configuration of a process. `-o` takes precedence over the environment, that over the file, and that
  * over defaults. Invalid values, and those that would promise protection which does not exist, are rejected, all at once, each with
- * its place. Unknown keys are ignored with a warning, as in Kafka; in `overrides`, which are typed for this start, they are
- * rejected. Throws ConfigError.
+ * its place. So are misspelled keys and unknown `moldau.*` keys. Other unknown keys are ignored with a warning, as in Kafka,
+ * except in `overrides`, which are typed for this start. Throws ConfigError.
  */
 export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const found: Findings = { problems: [], mistakes: [], notes: [] };
@@ -95,7 +96,14 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   const variables = settingsOfEnvironment(env, mounted !== undefined);
   const { settings, notes, newClusterId } = shell ? settingsOfShell(variables, { ...shell, hasListeners }) : variables;
   found.notes.push(...notes);
-  for (const { key, value, where } of settings) given.set(key, { value, where });
+  // A variable that a config provider reads may have any name.
+  const texts = [...given.values(), ...settings]
+    .map(({ value }) => value)
+    .concat([...(sources.overrides?.values() ?? [])]);
+  const isReferenced = (variable: string) => texts.some((text) => text.includes(`:${variable}}`));
+  for (const { key, value, where, variable } of settings) {
+    if (brokerDefinitionOf(key) !== undefined || !isReferenced(variable)) given.set(key, { value, where });
+  }
   const otel = otelFallbacks(sources.env ?? {}, (key) => given.has(key) || sources.overrides?.has(key) === true);
   found.notes.push(...otel.notes);
   for (const { key, value, where } of otel.settings) given.set(key, { value, where });
@@ -122,7 +130,8 @@ export function loadConfig(sources: ConfigSources = {}): LoadedConfig {
   if (found.problems.length === 0) deriveNodeId(given, found, sources.hostName);
   if (found.problems.length === 0) found.problems.push(...contradictions(given));
   if (found.problems.length > 0 || (sources.strict && found.mistakes.length > 0)) {
-    throw new ConfigError([...found.problems, ...found.mistakes].join("\n"));
+    const mistakes = found.mistakes.map((mistake) => (sources.strict ? mistake : `warning: ${mistake}`));
+    throw new ConfigError([...found.problems, ...mistakes].join("\n"));
   }
   const config = configOf(new Map([...given].map(([key, { value }]) => [key, withHome(key, value.trim())] as const)));
   const warnings = [...found.mistakes, ...found.notes, ...config.warnings()];
@@ -249,6 +258,11 @@ function examine(key: string, value: string, where: string, { problems, mistakes
     if (misplaced) mistakes.push(`${key} has no effect: ${misplaced} (${where})`);
     return;
   }
+  const fatal = fatalKeyProblem(key);
+  if (fatal !== undefined) {
+    problems.push(`${fatal} (${where})`);
+    return;
+  }
   const ofListener = /^listener\.name\.([^.]+)\.(.+)$/.exec(key);
   const plain = ofListener?.[2] ?? key;
   const judgement = judgementOf(plain, value);
@@ -257,7 +271,7 @@ function examine(key: string, value: string, where: string, { problems, mistakes
   else if (judgement) mistakes.push(`${key} has no effect: ${judgement.reason} (${where})`);
   else if (ofListener && brokerConfigDefinitions.has(plain)) {
     notes.push(`${key} has no effect: all listeners share ${plain} (${where})`);
-  } else mistakes.push(`${unknown(key)} (${where})`);
+  } else mistakes.push(`${unknownKeyWarning(key)} (${where})`);
 }
 
 /** Returns the remedy for a listener's key that Kafka would silently ignore. Source: ListenerName, JaasContext. */
@@ -267,13 +281,6 @@ function misplacedKey(key: string): string | undefined {
     return `write the listener's name in lower case: ${key.replace(listener, listener.toLowerCase())}`;
   if (plain !== "sasl.jaas.config" || mechanism !== undefined) return undefined;
   return `it needs a listener and a mechanism: listener.name.${listener || "NAME"}.plain.sasl.jaas.config`;
-}
-
-function unknown(key: string): string {
-  const brokerKey = topicConfigDefinitions.get(key)?.synonyms[0]?.key;
-  if (brokerKey) return `${key} is a topic configuration; the default for all topics is ${brokerKey}`;
-  const near = nearestName(key, brokerConfigDefinitions.keys());
-  return near ? `unknown key ${key}: did you mean ${near}?` : `unknown key ${key}`;
 }
 
 /** Problems that only several keys together show. */

@@ -37,7 +37,10 @@ const routes: Route[] = [
 ];
 
 beforeAll(async () => {
-  const handle = createHandler({ routes, before: (asked) => rejectCrossSiteRequests(asked, ["proxy.example"]) });
+  const handle = createHandler({
+    routes,
+    before: (asked) => rejectCrossSiteRequests(asked, { names: ["proxy.example"] }),
+  });
   listener = await listen({ host: "127.0.0.1", port: 0, handle });
   forwarder = await createForwarder();
 });

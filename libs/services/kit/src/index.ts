@@ -1,5 +1,5 @@
 export { auditChange } from "./audit";
-export * from "./settings/declared-keys";
+export type * from "./settings/declared-keys";
 export { BodyBudget, parseJson, readBody, readJson } from "./body";
 export { createForwarder, type Forwarder, type ForwardOptions, isForwarded } from "./forward";
 export { HttpError } from "./http-error";

@@ -40,6 +40,10 @@ it.each([
   ["kafkastore.connection.url=zookeeper:2181", /bootstrap.servers instead/],
   ["inter.instance.protocol=https", /no such one/],
   ["authentication.method=BASIC\nlisteners=http://0.0.0.0:8081", /passwords to port 8081 without TLS/],
+  ["moldau.host.check=all", /unknown key moldau.host.check: remove it.*CHANGELOG.md/],
+  ["autentication.method=BASIC", /did you mean authentication.method/],
+  ["ssl.client.authenticaton=required", /did you mean ssl.client.authentication/],
+  ["kafkastore.security.protocl=SSL", /did you mean kafkastore.security.protocol/],
   ["mode.mutability=no", /expected true or false/],
   ["moldau.advertised.url=node:8081", /expected http/],
 ])("refuses %s", async (text, message) => {

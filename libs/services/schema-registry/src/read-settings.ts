@@ -4,7 +4,6 @@ import {
   checkPlainListeners,
   clientOf,
   type DeclaredKeys,
-  exactKeys,
   listenersOf,
   needsAuthentication,
   type ProcessSettings,
@@ -92,7 +91,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     },
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect(exactKeys(REGISTRY_KEYS));
+  const warnings = properties.checkOtherKeys();
   if (requiresAuthentication) warnings.push(...checkPlainListeners(listeners, tlsProxies));
   return { options, telemetryKeys, warnings };
 }

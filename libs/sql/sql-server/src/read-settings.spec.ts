@@ -41,16 +41,11 @@ it.each([
   expect((await read(`${key}=1`)).warnings).toEqual([`${key} has no effect here`]);
 });
 
-it("suggests a key for a misspelled one", async () => {
-  expect((await read("moldau.sql.transient.max.bytes=1")).warnings).toEqual([
-    "moldau.sql.transient.max.bytes has no effect here; did you mean moldau.sql.transient.query.max.bytes?",
-  ]);
-});
-
-it("suggests a declared key that depends on a missing one", async () => {
-  expect((await read("ksql.connect.request.timout.ms=1")).warnings).toEqual([
-    expect.stringContaining("did you mean ksql.connect.request.timeout.ms?"),
-  ]);
+it.each([
+  ["moldau.sql.transient.max.bytes", "did you mean moldau.sql.transient.query.max.bytes?"],
+  ["ksql.connect.request.timout.ms", "did you mean ksql.connect.request.timeout.ms?"],
+])("rejects %s, and suggests a key", async (key, hint) => {
+  await expect(read(`${key}=1`)).rejects.toThrow(hint);
 });
 
 it("reads the address of Connect, also without a scheme", async () => {

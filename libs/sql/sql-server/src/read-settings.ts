@@ -9,7 +9,6 @@ import {
   checkPlainListeners,
   clientOf,
   endpointOf,
-  exactKeys,
   listenersOf,
   needsAuthentication,
   type ProcessSettings,
@@ -104,7 +103,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
   };
   const createsLogTopic = declared.get("ksql.logging.processing.topic.auto.create") ?? true;
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect(exactKeys(SERVER_KEYS));
+  const warnings = properties.checkOtherKeys();
   if (!createsLogTopic)
     warnings.push("ksql.logging.processing.topic.auto.create has no effect; the topic is always created");
   if (requiresAuthentication)

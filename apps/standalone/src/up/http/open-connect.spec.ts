@@ -12,7 +12,7 @@ function check(text: string): Promise<string[]> {
   return checkConnectFlags({ configFile });
 }
 
-it.each(["session.timeout.ms=soon", "exactly.once.source.support=true", "producer.acks=0"])(
+it.each(["session.timeout.ms=soon", "exactly.once.source.support=true", "producer.acks=0", "task.memory.max.md=64"])(
   "rejects %s before the start",
   async (line) => {
     await expect(check(line)).rejects.toThrow(
@@ -22,8 +22,8 @@ it.each(["session.timeout.ms=soon", "exactly.once.source.support=true", "produce
 );
 
 it("reports keys without an effect", async () => {
-  expect(await check("\uFEFFtask.memory.max.md=64\r\nrest.port=1\r\n")).toEqual([
-    expect.stringContaining("did you mean task.memory.max.mb?"),
+  expect(await check("\uFEFFtask.memory.mb=64\r\nrest.port=1\r\n")).toEqual([
+    expect.stringContaining("task.memory.mb has no effect here"),
     expect.stringContaining("rest.port has no effect in moldau up"),
   ]);
 });

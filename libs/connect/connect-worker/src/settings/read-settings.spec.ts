@@ -27,7 +27,7 @@ it("reads the variables of Debezium's image", async () => {
 });
 
 it.each([
-  ["sesion.timeout.ms=45000", "did you mean session.timeout.ms?"],
+  ["session.timeout=45000", "did you mean session.timeout.ms?"],
   ["listeners=http://0.0.0.0:8083", "anyone who can reach the REST API"],
   [
     "config.providers=e\nconfig.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
@@ -39,6 +39,8 @@ it.each([
 
 it.each([
   ["group.id=", "group.id"],
+  ["sesion.timeout.ms=45000", "did you mean session.timeout.ms?"],
+  ["listeners.https.ssl.client.auht=required", "did you mean listeners.https.ssl.client.auth?"],
   ["status.storage.topic=c", "must be different topics"],
   ["heartbeat.interval.ms=10000", "less than session.timeout.ms"],
   [

@@ -103,7 +103,7 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
   };
   // The worker filters by its own levels, which can change while it runs.
   const telemetryKeys = { ...properties.pick(TELEMETRY_KEYS), "moldau.log.level": "debug" };
-  const warnings = [...properties.withoutEffect(Object.keys(runtimeKeys)), ...warningsOf(config, keys)];
+  const warnings = [...properties.checkOtherKeys(Object.keys(runtimeKeys)), ...warningsOf(config, keys)];
   return { config, telemetryKeys, warnings };
 }
 

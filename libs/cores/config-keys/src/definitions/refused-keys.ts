@@ -70,6 +70,9 @@ const rules: readonly Rule[] = [
 
   { keys: /^zookeeper\./, unknown: true, reason: zooKeeper },
   { keys: /^(host\.name|port)$/, unknown: true, reason: `${removed}; set the address in listeners` },
+  // These real keys resemble a current one. Kafka 0.7 has the first, and Bitnami's chart writes the second.
+  { keys: /^brokerid$/, unknown: true, reason: `${removed}; set node.id` },
+  { keys: /^logs\.dir$/, unknown: true, reason: `${removed}; set log.dirs for data, or moldau.log.file for the log` },
   {
     keys: /^advertised\.(host\.name|port)$/,
     unknown: true,

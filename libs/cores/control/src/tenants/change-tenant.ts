@@ -26,7 +26,6 @@ import {
   tenantByUserName,
   tenantNamed,
   tenantNameProblem,
-  tenantOf,
   tenantsOf,
   topicUsageOf,
   USER_TYPE,

@@ -1,6 +1,7 @@
-import { JAAS_FILE_PROPERTY, javaOptions, nearestName } from "@moldau/base";
+import { isServiceLink, JAAS_FILE_PROPERTY, javaOptions, nearestName } from "@moldau/base";
 import { isBitnamiVariable } from "./bitnami-image";
 import { brokerConfigDefinitions, brokerDefinitionOf, judgementOf } from "@moldau/config-keys";
+import { meantKey, resemblesOwnKey } from "../unknown-keys";
 import { INITIAL_CONTROLLERS } from "./image-quorum";
 import { isSecretsVariable } from "./image-secrets";
 import type { Environment, Setting } from "./setting";
@@ -52,7 +53,7 @@ const clusterIds = ["CLUSTER_ID", "KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID", 
  */
 export function settingsOfEnvironment(env: Environment, hasMountedFile = false): EnvironmentSettings {
   const variables = Object.entries(env).filter(
-    (entry): entry is [string, string] => entry[1] !== undefined && !isOfKubernetes(entry[0], entry[1]),
+    (entry): entry is [string, string] => entry[1] !== undefined && !isServiceLink(entry[0], entry[1]),
   );
   const notes: string[] = [];
   const settings: (Setting & { variable: string })[] = [];
@@ -77,7 +78,7 @@ export function settingsOfEnvironment(env: Environment, hasMountedFile = false):
     }
     const key = variable.startsWith(BITNAMI) ? keyOfBitnami(variable) : keyOfImage(variable);
     if (variable.startsWith(BITNAMI) && value === "") continue;
-    if (isKeyOfKafka(key) || nearestName(key, brokerConfigDefinitions.keys())) {
+    if (isKeyOfKafka(key) || meantKey(key) || nearestName(key, brokerConfigDefinitions.keys())) {
       settings.push({ key, value, variable, where: `environment ${variable}` });
     } else unknownVariables.push(variable);
   }
@@ -109,17 +110,6 @@ export function withoutSettings(env: Environment): Environment {
   return Object.fromEntries(Object.entries(env).filter(([variable]) => !isSetting(variable)));
 }
 
-/**
- * Kubernetes sets these in each pod of a namespace with a service named "kafka", "kafka-…" or "moldau": the service's address, in
- * the form of Docker's links.
- */
-function isOfKubernetes(variable: string, value: string): boolean {
-  return (
-    /_SERVICE_(HOST|PORT(_[A-Z0-9_]+)?)$|_PORT_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?$/.test(variable) ||
-    (variable.endsWith("_PORT") && /^(tcp|udp|sctp):\/\//.test(value))
-  );
-}
-
 /** `_` is a dot, `__` an underscore, `___` a hyphen. Source: KafkaDockerWrapper, and Confluent's `ub`. */
 function keyOfImage(variable: string): string {
   return keyFromUnderscores(variable.slice(KAFKA.length));
@@ -138,7 +128,9 @@ function keyOfBitnami(variable: string): string {
 
 function keyOfOwn(variable: string): string {
   const key = keyFromUnderscores(variable.slice(OWN.length));
-  return !brokerConfigDefinitions.has(key) && brokerConfigDefinitions.has(`moldau.${key}`) ? `moldau.${key}` : key;
+  if (brokerConfigDefinitions.has(key)) return key;
+  if (brokerConfigDefinitions.has(`moldau.${key}`)) return `moldau.${key}`;
+  return !isKeyOfKafka(key) && meantKey(key) === undefined && resemblesOwnKey(key) ? `moldau.${key}` : key;
 }
 
 function isKeyOfKafka(key: string): boolean {

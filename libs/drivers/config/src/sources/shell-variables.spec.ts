@@ -14,6 +14,7 @@ it.each([
   ["KAFKA_SSL_KEYSTORE_LOCATION", "client.jks"],
   ["KAFKA_SASL_JAAS_CONFIG", "x"],
   ["KAFKA_PORT", "9092"],
+  ["KAFKA_NUM_PARTITION", "3"],
   ["KAFKA_CONFIG_PROVIDERS", "file"],
   ["KAFKA_CONFIG_PROVIDERS_FILE_CLASS", "com.example.VaultProvider"],
   ["KAFKA_NUM_PARTITIONS", "auto"],
@@ -26,6 +27,7 @@ it.each([
 
 it.each([
   ["KAFKA_AUTHORIZER_CLASS_NAME", "com.example.Authorizer"],
+  ["KAFKA_AUTHORISER_CLASS_NAME", "kafka.security.authorizer.AclAuthorizer"],
   ["KAFKA_SSL_CLIENT_AUTH", "true"],
   ["KAFKA_LISTENER_NAME_SSL_SSL_CLIENT_AUTH", "require"],
   ["KAFKA_LISTENER_SECURITY_PROTOCOL_MAP", "PLAINTEXT:TLS"],

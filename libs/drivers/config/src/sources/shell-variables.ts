@@ -1,12 +1,13 @@
 // `moldau up` runs in a developer's shell, where KAFKA_… variables usually configure the client of an application.
 import { brokerDefinitionOf, validateValue } from "@moldau/config-keys";
+import { meantKey } from "../unknown-keys";
 import type { EnvironmentSettings } from "./environment";
 
 /** Broker keys that clients have too, or that applications use for themselves. Source: CommonClientConfigs, librdkafka's CONFIGURATION.md. */
 const clientKeys =
   /^(compression\..+|connections\.max\.idle\.ms|fetch\.max\.bytes|request\.timeout\.ms|socket\.connection\.setup\..+|metrics?\..+|security\.providers|log\.dir)$/;
 const securityKeys = /^(ssl\.|sasl\.|config\.providers)/;
-/** No client has these keys. An invalid value is an error: ignoring it would remove the protection. */
+/** No client has these keys. An invalid value or a misspelling is an error: ignoring it would remove the protection. */
 const protectiveKeys = [
   /^(authorizer\.class\.name|super\.users|allow\.everyone\.if\.no\.acl\.found|principal\.builder\.class)$/,
   /^listener\.(name\.|security\.protocol\.map$)/,
@@ -25,7 +26,8 @@ export function settingsOfShell(
   const ownsSecurity = hasListeners || found.settings.some(({ key }) => key === "listeners");
   const isIgnored = ({ key, value, variable }: EnvironmentSettings["settings"][number]): boolean => {
     if (!/^KAFKA_(?!CFG_)/.test(variable)) return false;
-    if (protectiveKeys.some((keys) => keys.test(key))) return false;
+    const meant = meantKey(key) ?? key;
+    if (protectiveKeys.some((keys) => keys.test(meant))) return false;
     if (key.startsWith("config.providers.")) return !ownsSecurity;
     const definition = brokerDefinitionOf(key);
     if (definition === undefined || validateValue(definition, value) !== undefined) return true;

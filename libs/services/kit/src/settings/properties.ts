@@ -2,14 +2,18 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import {
   decodeFile,
+  isServiceLink,
   JAAS_FILE_PROPERTY,
+  misspelledKey,
   nearestName,
   parseProperties,
   provideSettings,
   systemProperty,
+  unknownOwnKeyText,
 } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
-import type { DeclaredKeys, ServiceKey, ServiceKeys } from "./declared-keys";
+import { type DeclaredKeys, exactKeys, type ServiceKey, type ServiceKeys } from "./declared-keys";
+import { FOREIGN_KEYS, SECURITY_KEYS } from "./known-keys";
 
 export interface SettingSources {
   /** The content of a properties file. */
@@ -21,8 +25,8 @@ export interface SettingSources {
   readonly client?: ClientOptions;
 }
 
-/** Variables of Confluent's start scripts, and variables that Kubernetes sets for a Service of the same name. */
-const notKeys = /^(?:SERVICE_|PORT_\d|LOG4J_|JMX_|CUB_)|OPTS$/;
+/** Variables of Confluent's start scripts. */
+const notKeys = /^(?:SERVICE_|LOG4J_|JMX_|CUB_)|OPTS$/;
 
 /** The keys of a service's properties file. Its methods throw an error that names the key and what it takes. */
 export class Properties {
@@ -37,6 +41,10 @@ export class Properties {
   private readonly javaOptions: readonly (readonly [variable: string, options: string])[];
   /** The keys that the service has read. Any other key in the configuration has no effect, and gets a warning. */
   private readonly read = new Set<string>();
+  /** The keys that the service knows by name. A key that it has read only by its prefix may still be misspelled. */
+  private readonly known = new Set<string>();
+  /** The variable that has set each key. */
+  private readonly variables = new Map<string, string>();
 
   /** Later sources take precedence. `prefix` begins the names of the service's environment variables. */
   constructor(prefix: string, { text = "", env, flags = {} }: SettingSources) {
@@ -44,10 +52,11 @@ export class Properties {
     const given = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]));
     for (const [variable, value = ""] of Object.entries(env)) {
       const name = variable.slice(prefix.length);
-      if (!variable.startsWith(prefix) || notKeys.test(name) || value.startsWith("tcp://")) continue;
+      if (!variable.startsWith(prefix) || notKeys.test(name) || isServiceLink(variable, value)) continue;
       // As in Confluent's images: _ is a dot, __ an underscore, ___ a dash.
       const key = name.toLowerCase().replace(/_{1,3}/g, ({ length }) => "._-"[length - 1]!);
       given.set(key, value.trim());
+      this.variables.set(key, variable);
     }
     for (const [key, value] of Object.entries(flags)) if (value !== undefined) given.set(key, value);
     this.providerKeys = new Map([...given].filter(([key]) => /^config\.providers(?:$|\.)/.test(key)));
@@ -78,14 +87,14 @@ export class Properties {
 
   /** Returns a typed reader for a table of keys, which parses and validates each value when it is read. */
   declared<Keys extends ServiceKeys>(keys: Keys): DeclaredKeys<Keys> {
+    for (const key of exactKeys(keys)) this.known.add(key);
     return { get: (name) => this.parse(name, keys[name]!) as never };
   }
 
   /** Reads a key whose name is computed, or that is only rejected. */
   text(key: string): string | undefined {
-    this.read.add(key);
-    if (this.problems.has(key)) throw new Error(`${key}: ${this.problems.get(key)}`);
-    return this.values.get(key);
+    this.known.add(key);
+    return this.take(key);
   }
 
   list(key: string): string[] {
@@ -100,21 +109,45 @@ export class Properties {
   /** The keys that begin with the prefix and continue like `rest`, without the prefix. */
   under(prefix: string, rest: RegExp): [string, string][] {
     const keys = [...this.values.keys()].filter((key) => key.startsWith(prefix) && rest.test(key.slice(prefix.length)));
-    return keys.map((key) => [key.slice(prefix.length), this.text(key)!]);
+    for (const key of SECURITY_KEYS) if (rest.test(key)) this.known.add(prefix + key);
+    return keys.map((key) => [key.slice(prefix.length), this.take(key)!]);
   }
 
   unread(): string[] {
     return [...this.values.keys()].filter((key) => !this.read.has(key));
   }
 
-  /** A warning for each key that the service has not read, with a similar one that it knows. */
-  withoutEffect(alsoKnown: readonly string[] = []): string[] {
+  /**
+   * Call this after reading all keys. Returns a warning for each key that the service has not read, with a similar one that it
+   * knows. Confluent's files have many such keys.
+   * @throws an error that lists the misspelled keys and the unknown `moldau.*` keys
+   */
+  checkOtherKeys(alsoKnown: readonly string[] = []): string[] {
+    const known = new Set([...this.known, ...alsoKnown]);
+    const problems = [...this.values.keys()].flatMap((key) => {
+      const problem = known.has(key) || FOREIGN_KEYS.has(key) ? undefined : this.problemOfUnknown(key, known);
+      if (problem === undefined) return [];
+      return this.variables.has(key) ? `${problem} (environment ${this.variables.get(key)})` : problem;
+    });
+    if (problems.length > 0) throw new Error(problems.join("\n"));
     // Clients read variables such as KSQL_URL, often from the same environment.
     const keys = this.unread().filter((key) => key !== "url");
     return keys.map((key) => {
-      const nearest = nearestName(key, [...this.read, ...alsoKnown]);
+      const nearest = known.has(key) ? undefined : nearestName(key, known);
       return `${key} has no effect here${nearest ? `; did you mean ${nearest}?` : ""}`;
     });
+  }
+
+  private problemOfUnknown(key: string, known: ReadonlySet<string>): string | undefined {
+    if (key.startsWith("moldau.") && !this.read.has(key)) return unknownOwnKeyText(key, known);
+    const meant = misspelledKey(key, known);
+    return meant && `unknown key ${key}: did you mean ${meant}?`;
+  }
+
+  private take(key: string): string | undefined {
+    this.read.add(key);
+    if (this.problems.has(key)) throw new Error(`${key}: ${this.problems.get(key)}`);
+    return this.values.get(key);
   }
 
   private parse(name: string, { type, aliases = [], values, min = 0 }: ServiceKey): unknown {

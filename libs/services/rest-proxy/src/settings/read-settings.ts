@@ -5,7 +5,6 @@ import {
   checkPlainListeners,
   clientOf,
   type DeclaredKeys,
-  exactKeys,
   listenersOf,
   needsAuthentication,
   type ProcessSettings,
@@ -72,7 +71,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     limits: Object.fromEntries(limits.filter(([, value]) => value !== undefined)) as Partial<Limits>,
   };
   const telemetryKeys = properties.pick(TELEMETRY_KEYS);
-  const warnings = properties.withoutEffect(exactKeys(PROXY_KEYS));
+  const warnings = properties.checkOtherKeys();
   if (required) warnings.push(...checkPlainListeners(listeners, tlsProxies));
   return { options, telemetryKeys, warnings };
 }
