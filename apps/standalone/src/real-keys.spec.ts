@@ -74,9 +74,20 @@ describe("a node", () => {
   });
 });
 
+/** These keys take effect, and their empty values would fail before the other keys are checked. */
+const NEEDS_VALUE =
+  /security.protocol$|offset.reset$|cache.max.bytes|ksql.(fail.on|persistence.wrap|query.pull.*enabled|timestamp.throw)/i;
+const mayBeEmpty = (name: string) => !NEEDS_VALUE.test(name);
+
+// The last column has the keys of other programs that are misspellings in this service's file.
 describe.each([
-  ["SCHEMA_REGISTRY_", registryService, ["kafkastore."], []],
-  ["KAFKA_REST_", restProxyService, ["client.", "producer.", "consumer.", "schema.registry."], ["advertised.listener"]],
+  ["SCHEMA_REGISTRY_", registryService, ["kafkastore."], ["hostname"]],
+  [
+    "KAFKA_REST_",
+    restProxyService,
+    ["client.", "producer.", "consumer.", "schema.registry."],
+    ["hostname", "advertised.listener"],
+  ],
   ["KSQL_", sqlService, ["ksql.streams.", "ksql.schema.registry."], []],
   ["CONNECT_", connectService, ["listeners.https.", "config.storage."], []],
 ])("the service with the variables %s", (prefix, service, clientPrefixes, ofOtherService) => {
@@ -85,8 +96,11 @@ describe.each([
 
   it("accepts the keys of Confluent's services and of Kafka's clients", async () => {
     const prefixed = clientPrefixes.flatMap((each) => listed("kafka").map((key) => each + key));
-    const text = [...keys, ...prefixed].map((key) => `${key}=`).join("\n");
-    const env = { ...emptyVariables(listed("variables")), ...linksOf(`${prefix}MOLDAU`) };
+    const text = [...keys, ...prefixed]
+      .filter(mayBeEmpty)
+      .map((key) => `${key}=`)
+      .join("\n");
+    const env = { ...emptyVariables(listed("variables").filter(mayBeEmpty)), ...linksOf(`${prefix}MOLDAU`) };
     // The last key proves that the check was reached.
     const configure = () => service.configure({ text: `${text}\nmoldau.last=`, env, flags });
     expect(await rejectedKeys(configure)).toEqual([...ofOtherService, "moldau.last"]);

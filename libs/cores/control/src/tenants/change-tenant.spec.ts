@@ -88,6 +88,7 @@ it("adopts the topics and users of a prefix, and changes only the given limits",
     {
       name: "bank",
       prefix: "fin-",
+      isStrict: true,
       offers: [],
       aliases: [],
       limits: { partitions: 5, produceRate: 9 },
