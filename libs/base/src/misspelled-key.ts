@@ -19,6 +19,8 @@ export function misspelledKey(key: string, known: Iterable<string>): string | un
   let best: { name: string; slips: number } | undefined;
   for (const name of known) {
     if (name === key) return undefined;
+    // The lengths differ by the slips, and by missing separators.
+    if (Math.abs(name.length - key.length) > 2 * SLIPS_MAX) continue;
     const others = wordsOf(name);
     // Wrong separators hide the words, so only one further slip is recognized.
     const joined = editDistance(letters, others.join(""), 2);
