@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { randomUuid } from "@moldau/base";
-import { markProtected, runMain, systemEnvironment, UsageError } from "@moldau/host";
+import { runMain, systemEnvironment, UsageError } from "@moldau/host";
 import { dumpCommand, importCommand, storageCommand } from "@moldau/offline";
 import { readQuorumFile, seedQuorum } from "@moldau/roles-controller";
 import { allRoles } from "./all-roles";
@@ -60,7 +60,6 @@ runMain("moldau", () => {
         newUuid: () => randomUuid(systemEnvironment.random),
         randomBytes,
         nowMs: () => Date.now(),
-        onNewNode: markProtected,
       });
     default:
       throw new UsageError(

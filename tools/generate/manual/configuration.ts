@@ -164,7 +164,7 @@ Moldau also supports the following variables of the images' start scripts. A key
 | bitnami/kafka | \`KAFKA_TLS_CLIENT_AUTH\`, \`KAFKA_TLS_<LISTENER>_CLIENT_AUTH\` | \`ssl.client.auth\`, which defaults to \`required\` with these stores. |
 | bitnami/kafka | Any of its TLS and SASL variables with the suffix \`_FILE\` | A file that contains the value. |
 
-The stores of an \`SSL\` listener can authenticate nodes to each other, but SASL users cannot. A cluster of several nodes with SASL between them needs node certificates; see
+Nodes authenticate each other with the stores and SASL accounts of the inter-broker and controller listeners; see
 [Security between nodes](../security/between-nodes.md#secured-listeners-of-an-apache-kafka-configuration).
 
 \`moldau up\` often runs in a shell where \`KAFKA_…\` variables configure an application. It therefore ignores invalid values and keys that are also client settings, such as

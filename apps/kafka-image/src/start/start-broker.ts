@@ -12,7 +12,6 @@ import { onReady } from "@moldau/container";
 import { type Ensemble, ensembleOf, isLocal } from "../decide/ensemble";
 import { nodeIdOf, Rejection, type Settings } from "../decide/given";
 import { kraftSettings, modeOf, VOTERS } from "../decide/kraft-node";
-import { isUnsecured, listenersIn } from "../decide/listeners";
 import { sortVariables } from "../decide/variables";
 import {
   expectsOtherBrokers,
@@ -47,8 +46,6 @@ export async function startBroker(args: string[]): Promise<void> {
     ["moldau.auto.create.topics.describe", "true"],
   ]);
   if (logLevel !== undefined) defaults.set("moldau.log.level", logLevel);
-  const listeners = listenersIn({ ...given, settings: completed }, "listeners");
-  if (listeners.length > 0 && isUnsecured(given, listeners)) defaults.set("moldau.cluster.insecure.warning", "false");
   const settings = new Map([
     ...overrides,
     ...[...defaults].filter(([key]) => !given.settings.has(key)),

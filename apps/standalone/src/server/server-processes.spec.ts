@@ -30,7 +30,7 @@ async function stop(): Promise<number | null> {
   return ended;
 }
 
-async function start(processes: string): Promise<string> {
+async function start(processes: string, more = ""): Promise<string> {
   const file = join(directory, "node.properties");
   writeFileSync(
     file,
@@ -40,7 +40,7 @@ listeners=PLAINTEXT://127.0.0.1:${port},RPC://127.0.0.1:${port + 1_000}
 controller.quorum.voters=1@127.0.0.1:${port + 1_000}
 log.dirs=${directory}/data
 moldau.admin.listener=127.0.0.1:${port + 2_000}
-`,
+${more}`,
   );
   const child = spawn(process.execPath, [moldau, "server", "--config", file, "--processes", processes], {
     stdio: ["ignore", "ignore", "pipe"],
@@ -59,6 +59,12 @@ moldau.admin.listener=127.0.0.1:${port + 2_000}
   );
   return said;
 }
+
+it("a secured node that is a whole cluster admits its own further processes", async () => {
+  const said = await start("2", "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n");
+  expect(said).toContain("the connections to other roles use certificates");
+  expect(await stop()).toBe(0);
+}, 60_000);
 
 it("runs several nodes from one file, and finds them again", async () => {
   const kafka = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING });

@@ -3,6 +3,7 @@ import { parseArgs } from "node:util";
 import { loadConfig } from "@moldau/config";
 import {
   automaticProcessCount,
+  certifySiblings,
   exitProcess,
   type FromParent,
   heapOptions,
@@ -12,7 +13,7 @@ import {
   UsageError,
 } from "@moldau/host";
 import { writeStandard } from "@moldau/telemetry";
-import { siblingId, siblingSettings, siblingsOnDisk } from "./sibling-nodes";
+import { siblingId, siblingSettings, siblingsFolder, siblingsOnDisk } from "./sibling-nodes";
 
 const FLAG = "--processes";
 const PROCESSES_MAX = 64;
@@ -37,11 +38,16 @@ export async function serverProcesses(args: readonly string[], options: ServerCo
       `${FLAG} ${wanted}: ${storedCount} nodes of this machine have data; move the replicas of node ${siblingId(config, storedCount - 1)} away first: start with ${FLAG} ${storedCount}, run moldau broker decommission ${siblingId(config, storedCount - 1)}, stop, and delete that node's directory`,
     );
   }
-  const nodes = Array.from({ length: wanted }, (_, index) => ({
-    id: siblingId(config, index),
-    args: index === 0 ? rest : [...rest, "--shared-config", ...optionsOf(siblingSettings(config, index))],
+  if (wanted === 1) return serverCommand(rest, options);
+  const plans = Array.from({ length: wanted }, (_, index) => ({
+    nodeId: siblingId(config, index),
+    config: index === 0 ? new Map<string, string>() : siblingSettings(config, index),
   }));
-  if (nodes.length === 1) return serverCommand(rest, options);
+  await certifySiblings(config, plans, siblingsFolder(config));
+  const nodes = plans.map((plan, index) => ({
+    id: plan.nodeId,
+    args: [...rest, ...(index === 0 ? [] : ["--shared-config"]), ...optionsOf(plan.config)],
+  }));
   exitProcess(await new Machine(nodes).run());
 }
 

@@ -68,6 +68,9 @@ export function siblingsOnDisk(config: FileConfig): number {
   return Math.max(0, ...indexes.filter((index) => Number.isInteger(index)));
 }
 
+/** The folder for what belongs to all siblings. */
+export const siblingsFolder = (config: FileConfig): string => join(directoriesOf(config)[0]!, NODES);
+
 function directoriesOf(config: FileConfig): string[] {
   const several = config.list("log.dirs");
   return several.length > 0 ? several : [config.text("log.dir")];

@@ -7,6 +7,7 @@ import { DirectoryInUseError, nodeDisk } from "@moldau/disk";
 import {
   type AdminServer,
   type AdminSource,
+  certifyLocalNodes,
   chooseFreePorts,
   httpNamesOf,
   keysOfOneNode,
@@ -107,6 +108,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   for (const note of options.notes) writeStandard(2, `note: ${note}\n`);
   announceRestore(configs[0]!.config);
   const password = await secure?.create(plans);
+  if (options.split) await certifyLocalNodes(plans, options.dataDir);
   const telemetry = createTelemetry({
     config: configs[0]!.config,
     service: "moldau-up",

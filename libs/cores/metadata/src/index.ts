@@ -34,6 +34,7 @@ export type * from "./stored/schemas";
 export * from "./stored/stored-documents";
 export { recordsOf } from "./snapshot";
 export {
+  BROKER_PORT_MARKER,
   BROKERS_ONLY_MARKER,
   closedPortMarker,
   EPHEMERAL_MARKER,

@@ -15,6 +15,9 @@ export const EPHEMERAL_MARKER = "ephemeral";
 /** The marker of a gateway with `moldau.advertise=self`, which has no addresses for other nodes. */
 export const SELF_MARKER = "own-address";
 
+/** The marker of a node that serves all calls except those to a controller at Kafka's inter-broker listener, whose address it has. */
+export const BROKER_PORT_MARKER = "inter-broker-port";
+
 const POOL = "pool-";
 
 /**
@@ -59,6 +62,7 @@ export function isMarker(name: string): boolean {
     name === PLACEMENT_MARKER ||
     name === EPHEMERAL_MARKER ||
     name === SELF_MARKER ||
+    name === BROKER_PORT_MARKER ||
     name.startsWith(AUTHORIZER_MARKER) ||
     name.startsWith(POOL) ||
     name.startsWith(PORT_OFFSET) ||

@@ -8,6 +8,7 @@ export { AclIndex, tenantPrincipal, WILDCARD_PRINCIPAL, type Verdict, WILDCARD }
 export { wordOfCode } from "./code-names";
 export { aclResourceOfConfig } from "./config-resource";
 export { denialFor } from "./denials";
+export { hostOf } from "./host-of";
 export { BITS_NOT_REQUESTED, operationBits, operationsOf } from "./operation-bits";
 export { type PrincipalRule, PrincipalRulesError, principalOf, readPrincipalRules } from "./principal-rules";
 export { type ApiPermissions, apiPermissions, type AuthorizingRole } from "./api-permissions";

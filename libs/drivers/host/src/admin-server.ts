@@ -48,6 +48,8 @@ export async function startAdminServer(options: {
   port: number;
   source: AdminSource;
   tls?: ClusterTls | undefined;
+  /** Whether no certificate could be checked, so that guarded metrics and traces are served to nobody. */
+  servesOnlyProbes?: boolean;
   /** Whether metrics and traces need a certificate. Default: beyond loopback. */
   isGuarded?: boolean;
   /** Further names that `Host` may have. */
@@ -56,7 +58,7 @@ export async function startAdminServer(options: {
   console?: ConsoleMount | undefined;
 }): Promise<AdminServer> {
   const { isGuarded = !isLoopback(options.host), names = [] } = options;
-  const access = adminAccess(isGuarded, options.tls);
+  const access = adminAccess(isGuarded, options.tls, options.servesOnlyProbes);
   const metrics = oneAtATime(async () => Buffer.from(await options.source.metrics()));
   const server = createServer({ connectionsCheckingInterval: 1_000 }, (request, response) => {
     const responseDeadline = setTimeout(() => request.socket.destroy(), RESPONSE_MS).unref();

@@ -3,7 +3,7 @@ import { createPeers, type OwnedPeers, type RoleName } from "@moldau/rpc";
 import { controllersOf } from "./parse-listeners";
 import { openClusterSecurity } from "./protection/cluster-security";
 
-/** Connections of a command to the controllers, with the certificate of the node that `config` describes. The node may be running. */
+/** Connections of a command to the controllers, with the credentials of the node that `config` describes. The node may be running. */
 export async function connectAsController(config: Config): Promise<Pick<OwnedPeers, "quorum" | "close">> {
   const nodeId = config.number("node.id");
   const ignore = (): undefined => undefined;
@@ -15,7 +15,9 @@ export async function connectAsController(config: Config): Promise<Pick<OwnedPee
     metrics: { gauge: ignore },
   });
   const controllers = controllersOf(config);
-  const peers = createPeers({ nodeId, localNode: ignore, addressOf: ignore, controllers, tls: security.tls });
+  const { tls, credentials } = security;
+  const listeners = credentials && { ...credentials, brokerPortOf: ignore };
+  const peers = createPeers({ nodeId, localNode: ignore, addressOf: ignore, controllers, tls, listeners });
   return {
     quorum: (id) => peers.quorum(id),
     close() {

@@ -1,10 +1,12 @@
+import { hostname } from "node:os";
 import { type NodeId, randomUuid, timerMs, type Uuid } from "@moldau/base";
 import type { Config, DynamicConfig } from "@moldau/config";
 import { NodeDefinition } from "@moldau/contracts";
 import { nodeDisk } from "@moldau/disk";
-import { hasTooOldController, type MetadataImage, tooOldText } from "@moldau/metadata";
+import { BROKER_PORT_MARKER, hasTooOldController, type MetadataImage, tooOldText } from "@moldau/metadata";
 import { type MetadataObserver, startMetadataObserver, type RunningMetadataObserver } from "@moldau/metadata-observer";
 import {
+  Callbacks,
   createPeers,
   createServiceRegistry,
   type LocalServices,
@@ -27,14 +29,15 @@ import { createAccess } from "./access";
 import { clusterSpans } from "./cluster-spans";
 import { ClusterView } from "./console/cluster-view";
 import { followDynamicConfig, followTraceSettings } from "./follow-dynamic-config";
-import { listenForRoles, messageBytesMax } from "./listen-for-roles";
+import { listenForRoles, messageBytesMax, registerLoad } from "./listen-for-roles";
 import { findHostName } from "./registration/host-name";
 import { lostNodes } from "./registration/lost-nodes";
-import { RegistrationRefused } from "./registration/node-registration";
+import { advertisedAddress, RegistrationRefused } from "./registration/node-registration";
 import { nodeService } from "./node-service";
 import { controllersOf, isEveryAddress, parseListeners } from "./parse-listeners";
 import type { ReadinessQuery, Environment, HostContext, Role, RunningRole } from "./role";
 import { type ClusterSecurity, openClusterSecurity } from "./protection/cluster-security";
+import { isOnlyController, isSameAddress, isSecured, type NodePort } from "./protection/decide";
 import { SharedPort } from "./shared-port";
 import { StoredSettingsReport } from "./stored-settings-report";
 import { systemRandom } from "./process/system-random";
@@ -110,7 +113,9 @@ interface HostedNode {
   readonly services: LocalServices;
   readonly peers: OwnedPeers;
   readonly security: ClusterSecurity;
-  readonly sharedPort: SharedPort | undefined;
+  readonly sharedPorts: readonly SharedPort[];
+  /** The connections that brokers open to a controller that has no credentials for them. */
+  readonly callbacks: Callbacks | undefined;
 }
 
 interface ConfiguredNode extends HostedNode {
@@ -150,6 +155,8 @@ class Host implements RunningHost {
   private readonly services: ReadonlyMap<NodeId, LocalServices>;
   private readonly nodes: readonly HostedNode[];
   private readonly servers: RpcServer[] = [];
+  /** The ids of the current controllers. */
+  private controllerIds: readonly NodeId[] = [];
   private readonly started: Started[] = [];
   private readonly configs = new Map<NodeId, DynamicConfig>();
   private readonly auditLogs = new Map<string, AuditLog | undefined>();
@@ -204,7 +211,6 @@ class Host implements RunningHost {
 
   private async start(): Promise<void> {
     if (this.nodes.some(({ spec }) => needsHostName(spec.config))) await findHostName();
-    for (const node of this.nodes) await this.listen(node);
     // The observer is created before the first role, since every context contains it. It connects once controllers answer.
     const observer = this.createObserver();
     this.observer = observer;
@@ -212,12 +218,14 @@ class Host implements RunningHost {
       const { config: given, nodeId } = node.spec;
       const config = followDynamicConfig(given, nodeId, observer, this.options.telemetry.log);
       this.configs.set(nodeId, config);
+      node.security.follow(config);
       const audit = this.auditLogFor(given, nodeId);
       const telemetry = { log: node.loggers.create("moldau.access", { part: "access" }) };
       const { clock } = this.environment;
       const access = createAccess({ config, clock, telemetry, audit }, () => observer.image);
       return { ...node, config, access, audit };
     });
+    for (const node of nodes) await this.listen(node, observer);
     followTraceSettings(nodes[0]!.config, this.options.telemetry.tracing);
     observer.subscribe((delta, { clusterId }) => {
       for (const { spec, incarnationId } of this.nodes) {
@@ -230,12 +238,9 @@ class Host implements RunningHost {
       // The nodes of a process share their known addresses.
       this.nodes[0]!.peers.resolveNames(delta.nodes);
     });
-    const hasRealDisk = this.environment.disk === nodeDisk;
-    if (hasRealDisk) for (const security of this.securities) await security.starting();
     await this.startRoles("controller", nodes, observer);
     if (this.observes()) observer.resume();
     for (const name of startOrder.slice(1)) await this.startRoles(name, nodes, observer);
-    if (hasRealDisk) for (const security of this.securities) security.started();
     this.unfinishedStart = undefined;
     // Sampling and depositing use real timers, so they do not run with a simulated clock.
     if (this.environment.clock !== systemEnvironment.clock) return;
@@ -311,14 +316,16 @@ class Host implements RunningHost {
         async (proposal) => this.configs.get(nodeId)?.problemWith(proposal),
       ),
     );
+    const { ports, calls } = security.protection;
+    const brokerPortOf = (id: NodeId) => this.newestImage()?.brokers.get(id)?.endpoints.get(BROKER_PORT_MARKER);
+    const callbacks = calls?.needsCallbacks ? new Callbacks((id) => brokerPortOf(id) !== undefined) : undefined;
+    const isOnlySecured = isSecured(config) && isOnlyController(config, hostname());
     const peers = createPeers({
       nodeId,
       localNode: (id) => this.services.get(id),
       addressOf: (id) => this.newestImage()?.brokers.get(id)?.endpoints.get("RPC"),
-      // A bootstrap server has no id, so a single node would call itself through the port that it has closed.
-      controllers: controllersOf(config).map((each) =>
-        security.protection.kind === "single-node" ? { ...each, id: nodeId } : each,
-      ),
+      // A bootstrap server has no id, so the only controller would call itself through a port for which it may have no credentials.
+      controllers: controllersOf(config).map((each) => (isOnlySecured ? { ...each, id: nodeId } : each)),
       maxMessageBytes: messageBytesMax(config),
       bulkLanes: config.boolean("moldau.bulk.lane.enable"),
       onLaneFailure: (failure) =>
@@ -326,31 +333,42 @@ class Host implements RunningHost {
       connectTimeoutMs: Math.max(0, config.number("socket.connection.setup.timeout.ms")) || undefined,
       connectTimeoutMaxMs: Math.max(0, config.number("socket.connection.setup.timeout.max.ms")) || undefined,
       tls: security.tls,
+      listeners: security.credentials && { ...security.credentials, brokerPortOf, callbacks },
       onRefused: security.onRefused,
     });
     const incarnationId = randomUuid(this.environment.random);
     const markers = new NodeMarkers();
-    return { spec, incarnationId, markers, loggers, services, peers, security, sharedPort: sharedPortOf(config) };
+    const sharedPorts = sharedPortsOf(config, ports);
+    return { spec, incarnationId, markers, loggers, services, peers, security, sharedPorts, callbacks };
   }
 
-  /** Opens the node's listener for the roles of other processes, if it has one. */
-  private async listen({ spec, services, sharedPort, security }: HostedNode): Promise<void> {
-    const { config } = spec;
-    const listener = parseListeners("listeners", config.list("listeners")).find(({ name }) => name === "RPC");
-    if (listener === undefined) return;
-    const { metrics } = this.options.telemetry;
-    this.servers.push(await listenForRoles(listener, { services, config, metrics, security, others: sharedPort }));
+  /** Opens the node's ports for the roles of other processes, if it has any. */
+  private async listen(node: ConfiguredNode, observer: MetadataObserver): Promise<void> {
+    const { ports, calls } = node.security.protection;
+    for (const port of ports) this.servers.push(await listenForRoles(port, { ...node, observer }));
+    if (ports.length > 0) registerLoad(this.options.telemetry.metrics, this.servers.slice(-ports.length));
+    if (calls?.brokerPort === undefined) return;
+    const { host, port } = advertisedAddress(node.spec.config, calls.brokerPort);
+    node.markers.set(BROKER_PORT_MARKER, [{ name: BROKER_PORT_MARKER, host, port, securityProtocol: 0 }]);
+    const { serveCallback } = this.servers.at(-1)!;
+    // A controller that is also a broker has the credentials for this port. The others expect a callback once this node is registered.
+    observer.subscribe((_delta, { brokers }) => {
+      const withoutBroker = this.controllerIds.filter((id) => id >= 0 && !brokers.has(id));
+      node.peers.callBack(brokers.has(node.spec.nodeId) ? withoutBroker : [], serveCallback);
+    });
   }
 
   /** All nodes of the process share the observer of the first one. */
   private createObserver(): RunningMetadataObserver {
     const { spec, peers, loggers } = this.nodes[0]!;
+    this.controllerIds = controllersOf(spec.config).map(({ id }) => id);
     return startMetadataObserver({
       peers: this.wrap(peers),
       nodeId: spec.nodeId,
       log: loggers.create("moldau.metadata", { part: "metadata" }),
       clock: this.environment.clock,
       onControllers: (controllers) => {
+        this.controllerIds = controllers.map(({ id }) => id);
         this.view.learnControllers(controllers);
         for (const node of this.nodes) node.peers.learnControllers?.(controllers);
       },
@@ -375,7 +393,7 @@ class Host implements RunningHost {
   }
 
   private contextOf(node: ConfiguredNode, role: Role["name"], observer: MetadataObserver): HostContext {
-    const { spec, incarnationId, config, loggers, peers, services, sharedPort, access, audit } = node;
+    const { spec, incarnationId, config, loggers, peers, services, sharedPorts, access, audit } = node;
     return {
       nodeId: spec.nodeId,
       incarnationId,
@@ -389,7 +407,7 @@ class Host implements RunningHost {
       audit,
       facts: this.view.facts,
       markers: node.markers,
-      sharedPort,
+      sharedPorts,
       onControllerImage: (image) => {
         if (this.observes()) return;
         this.controllerImage = image;
@@ -459,12 +477,12 @@ class Host implements RunningHost {
   }
 }
 
-/** The port that clients and the other roles share; undefined if they have ports of their own. */
-function sharedPortOf(config: Config): SharedPort | undefined {
-  const listeners = parseListeners("listeners", config.list("listeners"));
-  const own = listeners.find(({ name }) => name === "RPC");
-  const isShared = own && listeners.some((each) => each !== own && each.port === own.port && each.host === own.host);
-  return isShared && own.port !== 0 ? new SharedPort(own.host, own.port) : undefined;
+/** Those of a node's ports for the other roles that clients use too. */
+function sharedPortsOf(config: Config, ports: readonly NodePort[]): SharedPort[] {
+  const listeners = parseListeners("listeners", config.list("listeners")).filter(({ name }) => name !== "RPC");
+  return ports
+    .filter(({ address }) => listeners.some((each) => isSameAddress(each, address)))
+    .map(({ address }) => new SharedPort(address.host, address.port));
 }
 
 function needsHostName(config: Config): boolean {

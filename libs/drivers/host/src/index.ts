@@ -24,6 +24,7 @@ export {
 export {
   type Listener,
   controllersOf,
+  interBrokerListenerOf,
   isEveryAddress,
   isForControllers,
   nameOfQuorumListener,
@@ -43,6 +44,7 @@ export { repeatReport } from "./repeat-report";
 export type { Environment, HostContext, Role, RoleContext, RunningRole } from "./role";
 export { serverCommand, type ServerCommandOptions, splitOption } from "./process/server-command";
 export { refuseDataOfKafka } from "./kafka-data";
+export { nodeOfKafka } from "./kafka-node";
 export { SharedPort } from "./shared-port";
 export { checkCopiedDisks, hasCopiedDisks, markOriginalDisks, type NodeDirectories } from "./copied-disks";
 export { type StopTimes, stopTimes } from "./process/stop-times";
@@ -59,7 +61,14 @@ export {
   TopologyError,
 } from "./topology";
 export { type NodeIdentity, identityOf, identityUri, alternativeNames, roleNames } from "@moldau/rpc";
-export { markProtected } from "./protection/earlier-data";
+export { Accounts } from "./logins/accounts";
+export { AuthenticationPostponed } from "./logins/authentication-postponed";
+export { javaProperty, readLoginFile } from "./logins/java-options";
+export { LoginSettings, type LoginSources } from "./logins/login-settings";
+export { PasswordHashing } from "./logins/password-hashing";
+export { principalRulesOf } from "./logins/principal-rules";
+export { dynamicTlsKeys } from "./protection/listener-stores";
+export { certifyLocalNodes, certifySiblings } from "./protection/local-certificates";
 export { nodeCertificateFiles } from "./protection/node-certificate";
 export { mergeMetrics } from "./process/merge-metrics";
 export { within } from "@moldau/timers";

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { formatAddress, splitAddress } from "@moldau/base";
 import { ConfigError, type LoadedConfig, withSettings } from "@moldau/config";
-import { isForControllers, type Listener, parseListeners, parseVoters } from "./parse-listeners";
+import { interBrokerListenerOf, isForControllers, type Listener, parseListeners, parseVoters } from "./parse-listeners";
 
 /**
  * Whether a configuration was written for Apache Kafka, whose roles do more than Moldau's roles of the same names. A configuration
@@ -32,7 +32,7 @@ export function nodeOfKafka(config: LoadedConfig): LoadedConfig {
     );
   }
   const clients = listeners.filter((listener) => !controllers.includes(listener));
-  const internal = (config.string("inter.broker.listener.name") || "PLAINTEXT").toUpperCase();
+  const internal = interBrokerListenerOf(config);
   const shared = isController ? controllers[0]! : (clients.find(({ name }) => name === internal) ?? clients[0]);
   if (shared === undefined) {
     throw new ConfigError("listeners: a broker needs a listener for clients, e.g. listeners=PLAINTEXT://:9092");

@@ -1,8 +1,10 @@
 import type { Config } from "@moldau/config";
-import { type LocalServices, type RpcLoad, type RpcServer, startRpcServer } from "@moldau/rpc";
+import { type Callbacks, type LocalServices, type RpcLoad, type RpcServer, startRpcServer } from "@moldau/rpc";
 import type { Metrics } from "@moldau/telemetry";
 import { ListenError } from "./admin-server";
 import type { ClusterSecurity } from "./protection/cluster-security";
+import type { NodePort } from "./protection/decide";
+import { servicesAt } from "./protection/port-services";
 import type { SharedPort } from "./shared-port";
 
 /** Room for the fields that an internal message adds to a client's request. It is enough for 200,000 partitions. */
@@ -14,46 +16,43 @@ export function messageBytesMax(config: Pick<Config, "number">): number {
   return Math.max(...keys.map((key) => config.number(key))) + AROUND_REQUEST_BYTES;
 }
 
-/** Opens a node's listener for the other roles. Rejects with ListenError. */
-export async function listenForRoles(
-  address: { host: string; port: number },
-  {
-    services,
-    config,
-    metrics,
-    others,
-    security,
-  }: {
-    services: LocalServices;
-    config: Config;
-    metrics: Metrics;
-    others?: SharedPort | undefined;
-    security: Pick<ClusterSecurity, "protection" | "tls" | "onRefused">;
-  },
-): Promise<RpcServer> {
+export type ListeningNode = Parameters<ClusterSecurity["gateOf"]>[1] & {
+  readonly services: LocalServices;
+  readonly security: ClusterSecurity;
+  readonly sharedPorts: readonly SharedPort[];
+  readonly callbacks: Callbacks | undefined;
+};
+
+/** Opens a port of a node for the other roles. Rejects with ListenError or ConfigError. */
+export async function listenForRoles(nodePort: NodePort, node: ListeningNode): Promise<RpcServer> {
+  const { config, security, callbacks } = node;
+  const { host, port } = nodePort.address;
+  const others = node.sharedPorts.find((each) => each.host === host && each.port === port);
+  const gate = security.gateOf(nodePort, node);
   try {
-    const { host, port } = address;
-    const server = await startRpcServer({
+    return await startRpcServer({
       host,
       port,
-      services,
+      services: servicesAt(nodePort, node.services, node.observer),
       maxMessageBytes: messageBytesMax(config),
       bulkLanes: config.boolean("moldau.bulk.lane.enable"),
       tls: security.tls,
-      isClosed: security.protection.kind === "single-node",
+      gate,
+      callbacks,
       onRefused: security.onRefused,
       ...(others && { others: (socket) => others.arrived(socket) }),
     });
-    registerLoad(metrics, () => server.load());
-    return server;
   } catch (error) {
     throw new ListenError((error as Error).message, { cause: error });
   }
 }
 
-function registerLoad(metrics: Metrics, load: () => RpcLoad): void {
+/** Registers the metrics of a node's ports for the other roles. */
+export function registerLoad(metrics: Metrics, servers: readonly RpcServer[]): void {
   const gauge = (name: string, help: string, read: (load: RpcLoad) => number): void =>
-    metrics.gauge(`moldau_rpc_${name}`, help, [], () => [[[], read(load())]]);
+    metrics.gauge(`moldau_rpc_${name}`, help, [], () => [
+      [[], servers.reduce((sum, each) => sum + read(each.load()), 0)],
+    ]);
   gauge("connections", "Connections from other processes to this process", ({ connections }) => connections);
   gauge("bulk_lanes", "Bulk lane connections from other processes", ({ bulkLanes }) => bulkLanes);
   gauge("requests_bytes", "Bytes of pending requests from other processes", (now) => now.requestBytes);

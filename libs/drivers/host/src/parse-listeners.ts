@@ -39,6 +39,11 @@ export function isForControllers(config: Pick<Config, "list">, name: string): bo
   return name !== "RPC" && config.list("controller.listener.names").some((each) => each.toUpperCase() === name);
 }
 
+/** The name of Kafka's inter-broker listener. Source: AbstractKafkaConfig.interBrokerListenerNameAndSecurityProtocol. */
+export function interBrokerListenerOf(config: Pick<Config, "string">): string {
+  return (config.string("inter.broker.listener.name") || config.string("security.inter.broker.protocol")).toUpperCase();
+}
+
 /**
  * The name by which administrators know the listener where controllers reach each other: the controller listener of an
  * Apache Kafka configuration, and otherwise RPC.

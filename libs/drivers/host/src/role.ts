@@ -42,8 +42,8 @@ export interface RoleContext<Name extends ClusterRole = ClusterRole> extends Env
   facts?: FactExchange | undefined;
   /** Facts that a role adds to the node's registration; see `node-markers.ts`. */
   markers?: NodeMarkers | undefined;
-  /** The port that this node's clients share with the other roles. */
-  sharedPort?: SharedPort | undefined;
+  /** The ports that this node's clients share with the other roles. The first is that of the RPC listener. */
+  sharedPorts?: readonly SharedPort[] | undefined;
   /**
    * The active controller's metadata, for a process that may have no observer. The host takes the addresses of other
    * nodes from them, and warns of the node's settings that they override.

@@ -15,5 +15,6 @@ export { CoalescedWrite } from "./coalesced-write";
 export { contextSetterOf } from "./node-internals";
 export { parseAddressRanges } from "./address-ranges";
 export { type HostRule, isForeignHost } from "./own-host";
+export { remoteAddressOf } from "./remote-address";
 export { MessageSocket } from "./message-socket";
 export type { TrustedProxies } from "./proxy/proxied-connections";

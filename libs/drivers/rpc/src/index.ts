@@ -1,10 +1,12 @@
-export type { OwnedPeers, PeersOptions } from "./peers";
+export type { ListenerCredentials, ListenerStores, PeerGate, ProvenPeer } from "./access/listener-security";
+export { Callbacks } from "./connections/callbacks";
+export type { OwnedPeers, PeerListeners, PeersOptions } from "./peers";
 export { createPeers } from "./peers";
 export type { LocalServices, OfferedService } from "./registry";
 export { createServiceRegistry } from "./registry";
 export type { ClusterRole, PeersOf, ServiceFor } from "./role-peers";
 export type { RpcLoad, RpcServer, RpcServerOptions } from "./server";
-export { startRpcServer } from "./server";
+export { closedGate, startRpcServer } from "./server";
 export { judge, type PeerVerdict } from "./access/peer-certificate";
 export { tlsServer } from "./access/tls-server";
 export type { CertificateFacts, ClusterTls, Refusal } from "./access/cluster-tls";

@@ -11,15 +11,18 @@ import { REFUSED } from "@moldau/node-access";
 import type { NodeIdentity, RoleName } from "@moldau/node-access";
 import type { CertificateFacts, ClusterTls, Refusal } from "./access/cluster-tls";
 import { BULK_PROTOCOL, ROLES_PROTOCOL } from "./access/greeting";
+import type { ListenerDial } from "./access/listener-dial";
+import type { ListenerCredentials } from "./access/listener-security";
 import type { DialSecurity } from "./access/secure-dial";
 import { LaneOpener } from "./bulk/lane-opener";
 import { TICKET_KEY } from "./bulk/preface";
 import type { Received } from "./connections/receive-activity";
-import { Dialer } from "./connections/dialer";
+import { keepCallback } from "./connections/callbacks";
+import { Dialer, type DialerOptions } from "./connections/dialer";
 import { dialledBy, replaceConnect } from "./connections/grpc-connections";
 import { CONTROLLER_PING_TICKS, pingTicksOf, TICK_MS } from "./connections/liveness";
 import { lookup } from "./connections/lookup";
-import type { LookupFunction } from "node:net";
+import type { LookupFunction, Socket } from "node:net";
 import { Bundler, BUNDLES_KEY } from "./pipe/bundles";
 import { messageMemory, onEachMessage, poolReceived } from "./pipe/message-memory";
 import { asSerialized, pipePath, serviceOf, type Method, type ServiceDefinition } from "./method";
@@ -49,7 +52,7 @@ export interface LinkOptions extends WireOptions {
   connectTimeoutMaxMs?: number;
   /** Default: the system's resolver, asked again for each connection. */
   lookup?: LookupFunction;
-  /** Certificates; without them, calls are sent in plaintext. */
+  /** Node certificates. Without them, a link uses the credentials of a listener, or else plaintext. */
   tls?: ClusterTls | undefined;
   /** A node rejects this process, or this process a node. Called for each attempt. */
   onRefused?: ((refusal: Refusal) => void) | undefined;
@@ -61,6 +64,9 @@ export interface LinkOptions extends WireOptions {
 export interface LinkEvents {
   /** The node that should be there; undefined if only its address is known. */
   nodeId?: NodeId | undefined;
+  /** What the peer's listener requires. */
+  credentials?: ListenerCredentials | undefined;
+  callback?: DialerOptions["callback"];
   /** A pipe's view of the node has changed. `pipe` identifies the pipe. */
   onState(pipe: object, state: PeerState): void;
 }
@@ -110,6 +116,7 @@ export class Link {
   /** What the certificate at the address says; undefined in plaintext, and before the first connection. */
   private identity: NodeIdentity | undefined;
   private certificate: CertificateFacts | undefined;
+  private endCallback: (() => void) | undefined;
 
   constructor(
     readonly address: RpcAddress,
@@ -125,14 +132,22 @@ export class Link {
     };
     this.dialer = new Dialer(address, {
       security: this.security(ROLES_PROTOCOL),
+      listener: this.listener(ROLES_PROTOCOL),
+      callback: events.callback,
       onUnheard: () =>
         this.refused(
-          "the peer closes plaintext connections: " +
-            "give this node a certificate of the cluster (moldau.cluster.certificates)",
+          "the peer closes plaintext connections, and its log says why: give this node a certificate of the cluster " +
+            "(moldau.cluster.certificates), or the security settings and permissions that the peer's listener requires",
         ),
       ...dialling,
     });
-    this.laneDialer = new Dialer(address, { security: this.security(BULK_PROTOCOL), ...dialling });
+    this.laneDialer = new Dialer(address, {
+      security: this.security(BULK_PROTOCOL),
+      // Such a link's only other connection is a callback, and a controller that needs those demands no more than its listener.
+      listener: events.credentials?.triesPlaintext ? undefined : this.listener(BULK_PROTOCOL),
+      handsOver: true,
+      ...dialling,
+    });
     this.lanes = new LaneOpener(this.laneDialer, options, (reason) =>
       options.onLaneFailure?.({ peer: this.place, reason }),
     );
@@ -172,6 +187,16 @@ export class Link {
     return this.replication.connect(dialled, this.options.nodeId, receiver);
   }
 
+  /** Keeps a callback to this controller open (`callbacks.ts`), until the link closes or `serve` is undefined. */
+  callBack(serve: ((socket: Socket) => void) | undefined): void {
+    if (serve !== undefined) {
+      this.endCallback ??= keepCallback(this.options.nodeId, () => this.laneDialer.dial(), serve);
+      return;
+    }
+    this.endCallback?.();
+    this.endCallback = undefined;
+  }
+
   /** Rejects the calls that wait for this particular node; see `OwnedPeers.failCalls`. */
   failCalls(reason: string): void {
     for (const [name, pipe] of this.pipes) {
@@ -194,6 +219,7 @@ export class Link {
   close(reason?: string): void {
     for (const pipe of this.pipes.values()) pipe.close(reason);
     this.replication.close(reason ?? "the connection was closed");
+    this.callBack(undefined);
     this.client.close();
     this.dialer.close();
     this.laneDialer.close();
@@ -224,6 +250,12 @@ export class Link {
       },
       onRefused: (refusal) => onRefused?.(refusal),
     };
+  }
+
+  private listener(protocol: string): ListenerDial | undefined {
+    const { credentials } = this.events;
+    const onRefused = (refusal: Refusal) => this.options.onRefused?.(refusal);
+    return credentials && { credentials, protocol, peer: this.place, onRefused };
   }
 
   private refused(reason: string): void {

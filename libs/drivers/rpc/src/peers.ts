@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { NodeId } from "@moldau/base";
 import {
   BrokerDefinition,
@@ -7,8 +8,10 @@ import {
   QuorumDefinition,
 } from "@moldau/contracts";
 import { sleep } from "@moldau/timers";
+import type { ListenerCredentials } from "./access/listener-security";
+import type { Callbacks } from "./connections/callbacks";
 import { followController } from "./controller-route";
-import { Link, type LinkOptions } from "./link";
+import { Link, type LinkEvents, type LinkOptions } from "./link";
 import { implementationOf, serviceOf, type ServiceDefinition } from "./method";
 import { PeerStates } from "./peer-states";
 import { shrinkMessageMemory } from "./pipe/message-memory";
@@ -30,6 +33,19 @@ export interface PeersOptions extends LinkOptions {
   controllers: readonly ControllerAddress[];
   /** How long a call to the controller without a deadline looks for the active one. Default: 10 s. */
   controllerTimeoutMs?: number;
+  /** The security of Kafka's listeners, for a node without node certificates. */
+  listeners?: PeerListeners | undefined;
+}
+
+/** How a node reaches the others at Kafka's listeners. Undefined credentials stand for PLAINTEXT. */
+export interface PeerListeners {
+  readonly toControllers: ListenerCredentials | undefined;
+  /** It is the same object as `toControllers` if one connection to a node can carry all calls. */
+  readonly toBrokers: ListenerCredentials | undefined;
+  /** The address of a node's inter-broker listener, if it serves the calls to a broker there. */
+  brokerPortOf(nodeId: NodeId): RpcAddress | undefined;
+  /** Set on a controller without credentials for such addresses. */
+  readonly callbacks?: Callbacks | undefined;
 }
 
 /** `Peers`, with the methods for the process that owns the connections. */
@@ -41,6 +57,8 @@ export interface OwnedPeers extends Peers {
   failCalls(nodeId: NodeId): void;
   /** The metadata have changed these nodes. Their names are resolved now, so that a later call needs no name server. */
   resolveNames(nodeIds: Iterable<NodeId>): void;
+  /** Keeps a callback open to each of these controllers, and to no other. `serve` gets each at its first call. */
+  callBack(controllerIds: readonly NodeId[], serve: (socket: Socket) => void): void;
   /** Closes every connection; calls in progress reject with PeerUnavailable. */
   close(): void;
 }
@@ -57,6 +75,9 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   let learned = new Map<NodeId, RpcAddress>();
   // A link holds the connections to one node. A stub is the service object that callers get for a node in another process.
   const links = new Map<NodeId, Link>();
+  // A node has a second link if it has both a controller listener and an inter-broker listener.
+  const brokerLinks = new Map<NodeId, Link>();
+  const allLinks = () => [...links.values(), ...brokerLinks.values()];
   const stubs = new Map<ServiceDefinition, Map<NodeId, object>>();
   const states = new PeerStates();
   // Ticks begin with the first link.
@@ -72,9 +93,27 @@ export function createPeers(options: PeersOptions): OwnedPeers {
   }
   resolveNames(configured.keys());
 
+  /** Where the calls to a service go, and with which credentials. Records never travel with less than the inter-broker security. */
+  function routeTo(nodeId: NodeId, definition: ServiceDefinition): Route {
+    const { listeners } = options;
+    const address = addressOf(nodeId);
+    if (listeners === undefined) return { links, address };
+    const { toControllers, toBrokers, callbacks } = listeners;
+    const usual = { links, address, credentials: toControllers };
+    if (definition === ControllerDefinition || definition === QuorumDefinition) return usual;
+    const brokerPort = listeners.brokerPortOf(nodeId);
+    if (brokerPort !== undefined) {
+      const way = callbacks ? { callback: (ms: number) => callbacks.take(nodeId, ms) } : { credentials: toBrokers };
+      return { links: brokerLinks, address: brokerPort, ...way };
+    }
+    const isController = learned.has(nodeId) || configured.has(nodeId);
+    const isUsual = (definition === NodeDefinition && isController) || (toBrokers ?? toControllers) === toControllers;
+    return isUsual ? usual : { links: brokerLinks, address, credentials: toBrokers };
+  }
+
   function link(nodeId: NodeId, definition: ServiceDefinition): Link {
     if (closed) throw new PeerUnavailable("this process is stopping", false);
-    const address = addressOf(nodeId);
+    const { links, address, credentials, callback } = routeTo(nodeId, definition);
     let current = links.get(nodeId);
     if (current !== undefined && !sameAddress(current.address, address)) {
       current.close(`node ${nodeId} moved`);
@@ -85,16 +124,17 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     if (address === undefined) {
       throw new PeerUnavailable(`${definition.name} of node ${nodeId}: its address is not known`, false);
     }
-    const isPlaintext = options.tls?.hasPlaintextControllers && (learned.has(nodeId) || configured.has(nodeId));
-    const opened = new Link(address, isPlaintext ? { ...options, tls: undefined } : options, {
+    const opened = new Link(address, options, {
       nodeId: nodeId >= 0 ? nodeId : undefined,
+      credentials,
+      callback,
       onState: (pipe, state) => states.set(nodeId, pipe, state),
     });
     links.set(nodeId, opened);
     const pingTicks = pingTicksOf(options);
     stopTicks ??= onTick((isPingDue) => {
       const pings = isPingDue(pingTicks);
-      for (const open of links.values()) open.tick(pings);
+      for (const open of allLinks()) open.tick(pings);
       shrinkMessageMemory();
     });
     return opened;
@@ -172,22 +212,35 @@ export function createPeers(options: PeersOptions): OwnedPeers {
     },
     onPeer: (listener) => states.listen(listener),
     failCalls(nodeId) {
-      links.get(nodeId)?.failCalls(`node ${nodeId} was declared dead`);
+      for (const each of [links, brokerLinks]) each.get(nodeId)?.failCalls(`node ${nodeId} was declared dead`);
       // Ephemeral nodes have a new id at each start, so their links would accumulate.
       if (options.addressOf(nodeId) !== undefined || learned.has(nodeId) || configured.has(nodeId)) return;
-      links.get(nodeId)?.close(`node ${nodeId} was unregistered`);
-      links.delete(nodeId);
+      for (const each of [links, brokerLinks]) {
+        each.get(nodeId)?.close(`node ${nodeId} was unregistered`);
+        each.delete(nodeId);
+      }
       for (const byNode of stubs.values()) byNode.delete(nodeId);
+    },
+    callBack(controllerIds, serve) {
+      if (closed) return;
+      for (const [nodeId, open] of links) if (!controllerIds.includes(nodeId)) open.callBack(undefined);
+      for (const nodeId of controllerIds) link(nodeId, ControllerDefinition).callBack(serve);
     },
     close() {
       closed = true;
       states.stop();
       names.stop();
       stopTicks?.();
-      for (const open of links.values()) open.close("this process is stopping");
+      for (const open of allLinks()) open.close("this process is stopping");
       links.clear();
+      brokerLinks.clear();
     },
   };
+}
+
+interface Route extends Pick<LinkEvents, "credentials" | "callback"> {
+  readonly links: Map<NodeId, Link>;
+  readonly address: RpcAddress | undefined;
 }
 
 function sameAddress(a: RpcAddress, b: RpcAddress | undefined): boolean {

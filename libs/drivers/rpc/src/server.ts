@@ -6,12 +6,17 @@ import { Metadata, Server, ServerCredentials } from "@grpc/grpc-js";
 import { formatAddress, type NodeId } from "@moldau/base";
 import { BrokerDefinition, ControllerDefinition, QuorumDefinition } from "@moldau/contracts";
 import { createServer, type AddressInfo, type Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
 import { within } from "@moldau/timers";
 import { CallGuard } from "@moldau/node-access";
-import type { ClusterTls, Refusal } from "./access/cluster-tls";
+import { type ClusterTls, factsOf, type Refusal } from "./access/cluster-tls";
+import { type Admitted, gatedConnections, type Purpose } from "./access/gated-connections";
 import { BULK_PROTOCOL } from "./access/greeting";
-import { secureConnections } from "./access/secure-server";
+import type { Admission, PeerGate } from "./access/listener-security";
+import { judge } from "./access/peer-certificate";
+import { type HandshakeVerdict, secureConnections } from "./access/secure-server";
 import { type LaneOffer, LaneOffers } from "./bulk/lane-offers";
+import type { Callbacks } from "./connections/callbacks";
 import { CONTROLLER_PING_TICKS, onTick, pingTicksOf } from "./connections/liveness";
 import { peerOf } from "./connections/peer-of";
 import { prepareHttp2Server } from "./connections/http2-server";
@@ -32,10 +37,12 @@ export interface RpcServerOptions extends WireOptions {
   services: LocalServices;
   /** Gets the connections that do not speak gRPC, with what they have sent so far in their buffers. Default: they are closed. */
   others?: ((socket: Socket) => void) | undefined;
-  /** Certificates; without them, everybody may call every method. */
+  /** Node certificates. With `acceptsPlaintext`, peers without one pass `gate`. */
   tls?: ClusterTls | undefined;
-  /** Whether processes without certificates are rejected even though there is no `tls`. */
-  isClosed?: boolean | undefined;
+  /** What peers without a node certificate must pass. Default: everybody may call every method. */
+  gate?: PeerGate | undefined;
+  /** Gets the callbacks of brokers. Default: they are closed. */
+  callbacks?: Callbacks | undefined;
   /** A connection or call was rejected. Called for each. */
   onRefused?: ((refusal: Refusal) => void) | undefined;
 }
@@ -45,6 +52,8 @@ export interface RpcServer {
   readonly port: number;
   /** The requests and replies in progress. */
   load(): RpcLoad;
+  /** Serves a controller's calls on a connection that this node has opened (`callbacks.ts`). */
+  serveCallback(this: void, socket: Socket): void;
   /** Accepts no further calls, lets those in progress finish for at most `graceMs`, then closes every connection. */
   stop(graceMs: number): Promise<void>;
 }
@@ -58,6 +67,19 @@ export interface RpcLoad {
   /** Bytes of replies that wait for credit from their callers. */
   replyBytes: number;
 }
+
+/** A gate that rejects every peer. */
+export function closedGate(reason: string): PeerGate {
+  return { admission: () => () => reason };
+}
+
+const openGate: PeerGate = { admission: () => () => undefined };
+
+/** The other end of a callback has only the permissions of a controller, which include no records. */
+const controller: Caller = {
+  identity: { clusterId: undefined, nodeId: undefined, roles: ["controller"] },
+  certificate: undefined,
+};
 
 /** New connections that the system keeps; clients that share the port reconnect in bursts. */
 const BACKLOG = 1024;
@@ -82,59 +104,65 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   });
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   const pipes = new Set<OpenPipe>();
-  const { services, others, tls, onRefused = () => undefined } = options;
+  const { services, others, tls, gate = openGate, callbacks, onRefused = () => undefined } = options;
+  let servesCallbacks = false;
+  const callerAt = (peer: string) => (tls || servesCallbacks ? connections.callerAt(peer) : undefined);
   // A guard decides which calls a peer's certificate allows. A peer without a certificate has no guard.
-  const guardOf = (peer: string, definition: ServiceDefinition, caller = tls && connections.callerAt(peer)) => {
+  const guardOf = (peer: string, definition: ServiceDefinition, caller = callerAt(peer)) => {
     if (caller === undefined) return undefined;
     const { identity, certificate } = caller;
     return new CallGuard(identity, definition, (reason) => onRefused({ by: "us", peer, reason, certificate }));
   };
   const streams = new StreamConnections(options);
+  /** The connections that the gate has admitted, and that are closed if it changes its decision. */
+  const admitted = new Map<Socket, Admission>();
+  const admissionsOfLanes = new WeakMap<Socket, Admission>();
   const acceptStream = (socket: Socket, replicaId: NodeId, caller: Caller | undefined): void => {
     // A stream reveals and changes the same as the follower's fetches, so their rule applies.
     const refusal = () => caller && guardOf(peerOf(socket), BrokerDefinition, caller)!.refuses("read", { replicaId });
     if (services.streamAcceptor === undefined || replicaId < 0 || refusal() !== undefined) socket.destroy();
-    else streams.accept(socket, replicaId, services.streamAcceptor);
+    else streams.accept(socket, replicaId, services.streamAcceptor, admissionsOfLanes.get(socket));
   };
   const lanes = new LaneOffers(options, onRefused, acceptStream);
   const offerLane = (peer: string, definition: ServiceDefinition): LaneOffer | undefined =>
-    hasBulkLanes(definition, options) ? lanes.offer(tls && connections.callerAt(peer)) : undefined;
+    hasBulkLanes(definition, options) ? lanes.offer(callerAt(peer)) : undefined;
   services.onOffer((offered) =>
     addService(server, offered, { pipes, windowBytes, greeting, callers: services.callers, guardOf, offerLane }),
   );
 
-  const accept = (socket: Socket): void => {
-    connections.accepted(socket);
+  const serve = (socket: Socket, below: Socket, caller?: Caller): void => {
+    connections.accepted(below, caller);
     injector.injectConnection(socket);
   };
-  // This wraps a handler of connections without TLS, so that they are refused unless plaintext is allowed.
-  const inPlaintext =
-    (take: (socket: Socket) => void) =>
-    (socket: Socket): void => {
-      if (tls?.acceptsPlaintext ?? !options.isClosed) return take(socket);
-      const reason = tls
-        ? "the peer connected in plaintext, but a certificate is required"
-        : "this node accepts no other nodes until it has moldau.cluster.certificates";
-      onRefused({ by: "us", peer: peerOf(socket), reason });
-      socket.destroy();
-    };
-  const securePeer =
-    tls &&
-    secureConnections(
-      tls,
-      ({ socket, below, caller }) => {
-        if (socket.alpnProtocol === BULK_PROTOCOL) return lanes.accept(socket, caller);
-        connections.accepted(below, caller);
-        injector.injectConnection(socket);
-      },
-      onRefused,
+  const serveAdmitted = (purpose: Purpose, { socket, below, admission }: Admitted): void => {
+    if (purpose === "bulk") {
+      admissionsOfLanes.set(socket, admission);
+      return lanes.accept(socket);
+    }
+    admitted.set(
+      below.once("close", () => admitted.delete(below)),
+      admission,
     );
+    if (purpose === "peer") serve(socket, below);
+    else if (callbacks !== undefined) callbacks.accept(socket);
+    else socket.destroy();
+  };
+  const judgeCertificate = (socket: TLSSocket): HandshakeVerdict => {
+    const verdict = judge(socket, tls!);
+    if ("refusal" in verdict) return verdict;
+    const caller = { identity: verdict.identity, certificate: factsOf(verdict.certificate) };
+    const isLane = socket.alpnProtocol === BULK_PROTOCOL;
+    return { accept: (below) => (isLane ? lanes.accept(socket, caller) : serve(socket, below, caller)) };
+  };
+  const gateOfPort: PeerGate =
+    tls?.acceptsPlaintext === false
+      ? closedGate("the peer connected in plaintext, but a certificate is required")
+      : gate;
   /** All connections except those of Kafka clients. It includes the ones that have not sent their first bytes yet. */
   const sockets = new Set<Socket>();
   const sorted: Sorted = {
-    peer: inPlaintext(accept),
-    bulk: inPlaintext((socket) => lanes.accept(socket)),
-    securePeer,
+    ...gatedConnections(gateOfPort, serveAdmitted, onRefused),
+    ...(tls && { securePeer: secureConnections(tls, judgeCertificate, onRefused) }),
     client:
       others &&
       ((socket) => {
@@ -158,6 +186,12 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     const pingTicks = isController ? CONTROLLER_PING_TICKS : usualPingTicks;
     // A controller probes a node after one second of silence, which leaves no time to skip a ping after traffic.
     const pinged = isController ? "all" : "quiet";
+    for (const [socket, admission] of admitted) {
+      const reason = admission();
+      if (reason === undefined) continue;
+      onRefused({ by: "us", peer: peerOf(socket), reason });
+      socket.destroy();
+    }
     connections.tick(isPingDue(pingTicks) ? pinged : "none");
     lanes.tick(isPingDue(usualPingTicks));
     streams.tick(isPingDue(usualPingTicks));
@@ -168,6 +202,11 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   let stopped: Promise<void> | undefined;
   return {
     port: address.port,
+    serveCallback(socket) {
+      servesCallbacks = true;
+      if (stopped) socket.destroy();
+      else serve(socket, socket, controller);
+    },
     load() {
       const load: RpcLoad = {
         connections: connections.count,

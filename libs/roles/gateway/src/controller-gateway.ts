@@ -22,7 +22,7 @@ export async function startControllerGateway(
   context: RoleContext<"gateway">,
   controllers: readonly Listener[],
 ): Promise<RunningRole> {
-  const { config, observer, telemetry, sharedPort } = context;
+  const { config, observer, telemetry, sharedPorts } = context;
   const limits = clientLimits(config);
   const records = new ConnectionRecords(telemetry);
   const metrics = new RequestMetrics(telemetry.metrics);
@@ -46,14 +46,14 @@ export async function startControllerGateway(
     gateway: () => gateway,
     answerVersions: handleControllerVersions,
   });
-  const listeners = new ClientListeners(server, telemetry.log, sharedPort, (name) => authenticator.open(name));
+  const listeners = new ClientListeners(server, telemetry.log, sharedPorts, (name) => authenticator.open(name));
   const [first] = controllers;
   const gateway = new Gateway(context, { kind: "self", listener: first!.name }, () => context.random.next());
   try {
     for (const each of controllers) {
       const bound = await listeners.open(each);
       const { host, port } = advertisedAddress(config, each);
-      gateway.controllerListener ??= { host, port: port || bound, isOfQuorum: sharedPort?.port === bound };
+      gateway.controllerListener ??= { host, port: port || bound, isOfQuorum: sharedPorts?.[0]?.port === bound };
     }
   } catch (error) {
     await server.close(0);

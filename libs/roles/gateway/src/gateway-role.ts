@@ -1,6 +1,7 @@
 import { formatAddress } from "@moldau/base";
 import {
   advertisedEndpoints,
+  interBrokerListenerOf,
   type LoadMirrorAgent,
   type NodeRegistration,
   type Role,
@@ -109,7 +110,8 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     handle,
     pipeline: pipelineOf,
     admit: (address, label) => connectionQuotas.arrived(address, label),
-    isExempt: (label) => listeners.size > 1 && label === exemptListener(config),
+    // The inter-broker listener has its own limit on connections. Source: ConnectionQuotas.protectedListener.
+    isExempt: (label) => listeners.size > 1 && label === interBrokerListenerOf(config),
     closed: (connection, reason, endedBy) => {
       gateway.clientMetrics?.disconnected(connection.data.client);
       gateway.redirects?.disconnected(connection.data.client);
@@ -135,7 +137,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   const stopChecks = config.onProposal((next) => checkListenerChange(config, next));
 
   const authenticator = new Authenticator({ context, gateway: () => gateway, answerVersions: handleApiVersions });
-  const listeners = new ClientListeners(server, telemetry.log, context.sharedPort, (name) => authenticator.open(name));
+  const listeners = new ClientListeners(server, telemetry.log, context.sharedPorts, (name) => authenticator.open(name));
   const bound = await listeners.open(listener);
   const endpoint = advertisedEndpoints(context).find(({ name }) => name === listener.name)!;
   const addSharedListener = (open: OpenListener): GatewayPolicy => {
@@ -349,9 +351,4 @@ function reasonWithoutBrokers({ policy, context }: Gateway): string {
   return policy.kind === "self" && nodes.some(({ roles, fenced }) => roles.includes("broker") && !fenced)
     ? `no live broker has the listener ${policy.listener}; for a standalone gateway, set moldau.advertise=ports`
     : "waiting for a live broker";
-}
-
-/** The listener with its own limit on connections. Source: ConnectionQuotas.protectedListener. */
-function exemptListener(config: RoleContext["config"]): string {
-  return (config.string("inter.broker.listener.name") || "PLAINTEXT").toUpperCase();
 }

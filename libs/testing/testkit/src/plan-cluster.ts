@@ -1,5 +1,5 @@
 import { entriesOf, fakeTimersProblem } from "@moldau/base";
-import { chooseFreePorts, type ClusterShape, type NodePlan, planTopology } from "@moldau/host";
+import { certifyLocalNodes, chooseFreePorts, type ClusterShape, type NodePlan, planTopology } from "@moldau/host";
 import type { TestClusterOptions } from "./api";
 import { warnOfUnknownOptions } from "./check-arguments";
 import { checkExternalListener, withExternalListener } from "./external-listener";
@@ -59,7 +59,9 @@ export async function planNodes(
       ...entriesOf(options.config ?? {}).map(([key, value]): [string, string] => [key, textOf(value)]),
     ]),
   });
-  return withExternalListener(planTopology(shape), options);
+  const plans = withExternalListener(planTopology(shape), options);
+  if (shape.split) await certifyLocalNodes(plans, dataDir);
+  return plans;
 }
 
 /** Tests in JavaScript also pass numbers and booleans. */

@@ -27,8 +27,7 @@ export async function planSecurity(options: TestClusterOptions): Promise<Securit
   const parts = [tls ? await planTls(hosts) : undefined, sasl ? planSasl(listeners, sasl) : undefined] as const;
   return {
     listener,
-    // The nodes reach each other on loopback, and get no certificates of their own.
-    settings: [["moldau.cluster.insecure", "true"], ...parts.flatMap((part) => part?.settings ?? [])],
+    settings: parts.flatMap((part) => part?.settings ?? []),
     client: { ...(parts[0] && { tls: parts[0].tls }), ...(parts[1] && { sasl: parts[1].sasl }) },
     passwords: parts[1]?.passwords ?? new Map(),
   };

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Writable } from "node:stream";
 import { formatProperties, randomUuid } from "@moldau/base";
 import { joinDirectories } from "@moldau/config";
-import { clusterIdIn, markProtected, type NodePlan, systemEnvironment } from "@moldau/host";
+import { clusterIdIn, type NodePlan, systemEnvironment } from "@moldau/host";
 import { storageCommand } from "@moldau/offline";
 
 const META = "meta.properties";
@@ -51,7 +51,6 @@ export async function addFirstAccount(
         newUuid: () => randomUuid(systemEnvironment.random),
         randomBytes,
         nowMs: () => Date.now(),
-        onNewNode: markProtected,
       });
     }
   } finally {

@@ -54,15 +54,14 @@ export const brokerNetworkRows = {
   "inter.broker.listener.name": {
     type: "string",
     documentation:
-      "Kafka's inter-broker listener. In Moldau it only selects the listener with a separate max.connections limit; " +
-      "nodes communicate through the RPC listener, with node certificates.",
+      "The listener at which other nodes reach a broker that has no RPC listener, and whose security they use. " +
+      "It also has a separate max.connections limit.",
   },
   "security.inter.broker.protocol": {
     type: "string",
     default: "PLAINTEXT",
-    documentation: "Security protocol for communication between Kafka brokers.",
+    documentation: "The name of the inter-broker listener, if inter.broker.listener.name is not set.",
     values: ["PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"],
-    inert: "nodes communicate through the RPC listener, with node certificates",
   },
   "controller.listener.names": {
     type: "list",

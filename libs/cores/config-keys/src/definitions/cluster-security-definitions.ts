@@ -14,15 +14,9 @@ export const clusterSecurityRows = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether other machines may connect to this node's RPC listener and admin port without a certificate. " +
-      "If the node also has a certificate, it accepts both kinds of connections, so that a running cluster can migrate.",
+      "Whether anyone may connect to this node's admin port, and to an RPC listener that has a port of its own. If the node also has " +
+      "a certificate, it accepts both kinds of connections, so that a running cluster can migrate. It never bypasses the security of " +
+      "a listener, and does not open a secured node that is a whole cluster.",
     importance: "high",
-  },
-  "moldau.cluster.insecure.warning": {
-    type: "boolean",
-    default: true,
-    documentation:
-      "Whether a node without a certificate that other machines can reach logs this as a warning. If false, the level is info.",
-    importance: "low",
   },
 } as const satisfies KeyDeclarations;

@@ -24,6 +24,8 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(remote\.log\.storage\.system\.enable$|moldau\.remote\.storage\.)/, { roles: ["controller", "broker"] }],
   [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],
   [/^transaction\.partition\.verification\./, { roles: ["broker", "coordinator"] }],
+  // Every role uses these for its connections to other nodes.
+  [/^(sasl\.mechanism\.|ssl\.endpoint\.)/, { roles: roleNames }],
   [/^moldau\.node\.port\./, { roles: ["broker", "coordinator"] }],
   [/^broker\.(rack|heartbeat\.)/, { roles: ["broker", "coordinator", "gateway"] }],
   [
@@ -82,7 +84,6 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "moldau.auto.create.",
     "connection.",
     "connections.",
-    "inter.broker.listener.",
     "max.connection",
     "max.incremental.",
     "max.request.",

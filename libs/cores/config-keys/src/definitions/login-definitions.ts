@@ -6,7 +6,7 @@ const high = { importance: "high" } as const;
 const perBroker = { mode: "per-broker" } as const;
 
 const noKerberos = "Kerberos is not supported";
-const betweenNodes = "nodes authenticate each other with certificates";
+const betweenNodes = "nodes authenticate each other with certificates or passwords";
 
 const OAUTH = "org.apache.kafka.common.security.oauthbearer";
 const validators = [
@@ -195,16 +195,16 @@ export const loginRows = {
   "sasl.mechanism.inter.broker.protocol": {
     type: "string",
     default: "GSSAPI",
-    documentation: "SASL mechanism for communication between Kafka brokers.",
+    documentation:
+      "SASL mechanism with which this node authenticates at the inter-broker listener: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.",
     ...perBroker,
-    inert: betweenNodes,
   },
   "sasl.mechanism.controller.protocol": {
     type: "string",
     default: "GSSAPI",
-    documentation: "SASL mechanism for communication with Kafka controllers.",
+    documentation:
+      "SASL mechanism with which this node authenticates at the controller listener: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512.",
     ...high,
-    inert: betweenNodes,
   },
   "sasl.login.refresh.buffer.seconds": {
     type: "short",

@@ -33,11 +33,8 @@ it("a key is read, or its definition says that it has no effect", () => {
   // What names these only checks their values, or reads them for a client.
   const unread = new Set([
     "num.network.threads",
-    "sasl.mechanism.controller.protocol",
-    "sasl.mechanism.inter.broker.protocol",
     "sasl.oauthbearer.token.endpoint.url",
     "sasl.server.callback.handler.class",
-    "ssl.endpoint.identification.algorithm",
   ]);
   const wronglyMarked = keys.filter(({ name, inert }) => inert !== undefined && isNamed(name) && !unread.has(name));
   expect(wronglyMarked.map(({ name }) => name)).toEqual([]);

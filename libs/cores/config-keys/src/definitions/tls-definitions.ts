@@ -107,10 +107,10 @@ export const tlsRows = {
   "ssl.endpoint.identification.algorithm": {
     type: "string",
     default: "https",
-    documentation: "How a Kafka broker verifies the host name of another broker.",
+    documentation:
+      "With https, a node verifies the host name in the certificate of another node's listener. An empty value disables that.",
     ...low,
     ...perBroker,
-    inert: "nodes authenticate each other with node certificates",
   },
   "ssl.protocol": {
     type: "string",

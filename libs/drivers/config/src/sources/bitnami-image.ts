@@ -120,10 +120,12 @@ function configureSasl(setup: ImageSetup): void {
   }
   const upper = (key: string, otherwise: string) => (setup.value(key) ?? otherwise).toUpperCase();
   const controllerMechanism = upper("sasl.mechanism.controller.protocol", "");
+  const brokerMechanism = upper("sasl.mechanism.inter.broker.protocol", "");
+  const controllerNames = splitList(upper("controller.listener.names", ""));
   for (const { name, protocol } of setup.listeners()) {
     if (!protocol.startsWith("SASL")) continue;
     const prefix = `listener.name.${name.toLowerCase()}.`;
-    const isOfControllers = splitList(upper("controller.listener.names", "")).includes(name);
+    const isOfControllers = controllerNames.includes(name);
     if (isOfControllers && controllerMechanism !== "") {
       setup.setDefault(prefix + MECHANISMS, controllerMechanism, "KAFKA_CFG_SASL_MECHANISM_CONTROLLER_PROTOCOL");
     }
@@ -131,12 +133,17 @@ function configureSasl(setup: ImageSetup): void {
     let accounts = clients;
     if (isOfControllers) accounts = controllers;
     else if (isOfBrokers) accounts = [...clients, ...brokers];
-    if (accounts.length > 0 && jaasFile === undefined)
-      setup.setDefault(`${prefix}plain.sasl.jaas.config`, plainModule(accounts), "KAFKA_CLIENT_USERS");
+    if (jaasFile !== undefined) continue;
+    const own = isOfControllers ? controllers[0] : isOfBrokers ? brokers[0] : undefined;
+    const mechanism = isOfControllers ? controllerMechanism : brokerMechanism;
+    const set = (name: string, module: string) =>
+      setup.setDefault(`${prefix}${name.toLowerCase()}.sasl.jaas.config`, module, "KAFKA_CLIENT_USERS");
+    if (accounts.length > 0) set("PLAIN", loginModule("plain.PlainLoginModule", own, accounts));
+    if (own && mechanism.startsWith("SCRAM")) set(mechanism, loginModule("scram.ScramLoginModule", own, []));
   }
   const scramAccounts = [
     ...(upper(MECHANISMS, "").includes("SCRAM") ? clients : []),
-    ...(upper("sasl.mechanism.inter.broker.protocol", "").startsWith("SCRAM") ? brokers : []),
+    ...(brokerMechanism.startsWith("SCRAM") ? brokers : []),
     ...(controllerMechanism.startsWith("SCRAM") ? controllers : []),
   ];
   if (scramAccounts.length > 0 && upper("process.roles", "controller").includes("CONTROLLER")) {
@@ -160,8 +167,10 @@ function accountsOf(setup: ImageSetup, users: string, passwords: string, split =
   return [];
 }
 
-function plainModule(accounts: readonly Account[]): string {
+/** `own` is the account with which the node authenticates to others, and `accounts` are those that it accepts. */
+function loginModule(className: string, own: Account | undefined, accounts: readonly Account[]): string {
   const quoted = (text: string) => `"${text.replace(/[\\"]/g, "\\$&")}"`;
   const options = accounts.map(([name, password]) => `${quoted(`user_${name}`)}=${quoted(password)}`);
-  return `org.apache.kafka.common.security.plain.PlainLoginModule required ${options.join(" ")};`;
+  if (own) options.unshift(`username=${quoted(own[0])} password=${quoted(own[1])}`);
+  return `org.apache.kafka.common.security.${className} required ${options.join(" ")};`;
 }

@@ -22,15 +22,17 @@ export class ImageSetup {
     if (!this.given.has(key)) this.given.set(key, { value, where: `environment ${variable}` });
   }
 
-  /** The node's listeners, with names in upper case. */
+  /** The node's listeners, and those of the controllers, which a broker calls. Names are in upper case. */
   listeners(): { name: string; protocol: string }[] {
     const effective = (key: string) => this.value(key) ?? brokerConfigDefinitions.get(key)!.default ?? "";
     // An invalid map is reported when the settings are validated.
     const map = splitList(effective("listener.security.protocol.map")).filter((item) => item.includes(":"));
     const protocols = protocolsOf(map.join());
-    return splitList(effective("listeners"))
-      .map((item) => item.slice(0, item.indexOf(":")).toUpperCase())
-      .map((name) => ({ name, protocol: protocols.get(name) ?? "PLAINTEXT" }));
+    const own = splitList(effective("listeners")).map((item) => item.slice(0, item.indexOf(":")).toUpperCase());
+    return [...new Set([...own, ...splitList(effective("controller.listener.names").toUpperCase())])].map((name) => ({
+      name,
+      protocol: protocols.get(name) ?? "PLAINTEXT",
+    }));
   }
 
   /** The text of a file without its final line breaks, as `$(cat FILE)` has it. Undefined after a problem was recorded. */

@@ -132,6 +132,21 @@ describe("bitnami/kafka", () => {
     ]);
   });
 
+  it("a broker gets its own accounts for the inter-broker and controller listeners", () => {
+    const settings = given({
+      KAFKA_CFG_LISTENERS: "INTERNAL://:9093",
+      KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP: "INTERNAL:SASL_PLAINTEXT,CONTROLLER:SASL_PLAINTEXT",
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
+      KAFKA_CFG_SASL_MECHANISM_INTER_BROKER_PROTOCOL: "SCRAM-SHA-512",
+      KAFKA_INTER_BROKER_PASSWORD: "b",
+      KAFKA_CONTROLLER_PASSWORD: "c",
+    });
+    expect(settings["listener.name.internal.scram-sha-512.sasl.jaas.config"]).toContain('username="user" password="b"');
+    expect(settings["listener.name.controller.plain.sasl.jaas.config"]).toContain(
+      'username="controller_user" password="c"',
+    );
+  });
+
   it("a listener named SASL_PLAINTEXT keeps its underscore", () => {
     const settings = given({ ...sasl, KAFKA_CFG_LISTENER_NAME_SASL_PLAINTEXT_SASL_ENABLED_MECHANISMS: "PLAIN" });
     expect(settings["listener.name.sasl_plaintext.sasl.enabled.mechanisms"]).toBe("PLAIN");

@@ -7,7 +7,7 @@ import { type LoadConsole, mountConsole } from "../console/mount-console";
 import { startHost } from "../host";
 import { httpNamesOf } from "../http-names";
 import { adminAddress } from "../protection/decide";
-import { directoriesOf } from "../protection/earlier-data";
+import { directoriesOf } from "../protection/own-cluster";
 import { refuseDataOfKafka } from "../kafka-data";
 import { isOfKafka, nodeOfKafka } from "../kafka-node";
 import { linkToParent } from "./parent-link";
@@ -133,7 +133,8 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       if (address !== undefined) {
         admin = await startAdminServer({
           ...address,
-          tls: host.security.tls,
+          tls: host.security.adminTls,
+          servesOnlyProbes: host.security.protection.admin === "nobody",
           names: httpNamesOf(config),
           console:
             options.console &&

@@ -15,8 +15,12 @@ export interface AdminAccess {
   refusal(socket: Socket): string | undefined;
 }
 
-export function adminAccess(isGuarded: boolean, tls: ClusterTls | undefined): AdminAccess {
-  if (tls === undefined) return { listener: (http) => http, refusal: () => undefined };
+export function adminAccess(isGuarded: boolean, tls: ClusterTls | undefined, servesOnlyProbes = false): AdminAccess {
+  if (tls === undefined) {
+    const reason =
+      "this secured node serves metrics and traces beyond loopback only with moldau.cluster.certificates, or to everyone with moldau.cluster.insecure=true";
+    return { listener: (http) => http, refusal: () => (isGuarded && servesOnlyProbes ? reason : undefined) };
+  }
   return {
     listener: (http) => withTls(http, tls),
     refusal(socket) {

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -56,52 +56,24 @@ async function writeCertificate(nodeId: number, roles: RoleName[] = ["broker"]):
   return { "moldau.cluster.certificates": folder };
 }
 
-it("a node from before stays open with a warning at every start, until it has had a certificate", async () => {
+it("existing data does not exempt an open port from authentication", async () => {
   writeFileSync(join(directory, "meta.properties"), "");
-  for (let i = 1; i <= 3; i++) {
-    const security = await start();
-    await security.starting();
-    security.started();
-    expect(logged.filter((line) => line.startsWith("INSECURE"))).toHaveLength(i);
-  }
-  (await start(await writeCertificate(1))).started();
   await expect(start()).rejects.toThrow("moldau cert node 1 --roles broker");
+  await start({ "moldau.cluster.insecure": "true" });
+  expect(logged).toEqual([expect.stringMatching(/^INSECURE: the RPC listener/)]);
 });
 
-it("a new node that was opened on purpose does not stay open without that setting", async () => {
-  const security = await start({ "moldau.cluster.insecure": "true" });
-  writeFileSync(join(directory, "meta.properties"), "");
-  security.started();
-  await expect(start()).rejects.toThrow("moldau.cluster.insecure=true");
-});
-
-it.each(["broker", "controller"])(
-  "a new %s whose first start was interrupted still needs certificates",
-  async (role) => {
-    const data = join(directory, "new");
-    const node = { "process.roles": role, "log.dirs": data };
-    await (await start({ ...node, "moldau.cluster.insecure": "true" })).starting();
-    writeFileSync(join(data, "meta.properties"), "");
-    await expect(start(node)).rejects.toThrow("moldau cert node 1");
-  },
-);
-
-it("a node that has lost a disk still needs certificates", async () => {
-  const disks = ["a", "b"].map((name) => join(directory, name));
-  const node = { "log.dirs": disks.join() };
-  for (const disk of disks) {
-    mkdirSync(disk);
-    writeFileSync(join(disk, "meta.properties"), "");
-  }
-  (await start({ ...node, ...(await writeCertificate(1)) })).started();
-  rmSync(disks[0]!, { recursive: true });
-  await expect(start(node)).rejects.toThrow("moldau cert node 1");
-});
-
-it("creates no directory for a gateway", async () => {
-  const data = join(directory, "unused");
-  await (await start({ "process.roles": "gateway", "log.dirs": data })).starting();
-  expect(existsSync(data)).toBe(false);
+it("a SASL inter-broker listener needs the node's own account", async () => {
+  const key = "listener.name.sasl_plaintext.plain.sasl.jaas.config";
+  const node = (options: string) => ({
+    listeners: "SASL_PLAINTEXT://:9092,RPC://:9092",
+    "sasl.enabled.mechanisms": "PLAIN",
+    "sasl.mechanism.inter.broker.protocol": "PLAIN",
+    [key]: `org.apache.kafka.common.security.plain.PlainLoginModule required ${options};`,
+  });
+  await expect(start(node('user_a="b"'))).rejects.toThrow(`Add username="…" and password="…" to ${key}`);
+  const { credentials } = await start(node('username="a" password="b"'));
+  expect(Buffer.from(credentials!.toBrokers!.login!().first()).toString()).toBe("\0a\0b");
 });
 
 it("refuses a certificate that is not this node's, or lacks a file", async () => {

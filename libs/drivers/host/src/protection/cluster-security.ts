@@ -1,11 +1,21 @@
-import type { Config } from "@moldau/config";
-import type { ClusterTls, Refusal, RoleName } from "@moldau/rpc";
+import { hostname } from "node:os";
+import { type Config, type DynamicConfig, listenerSecurity } from "@moldau/config";
+import {
+  closedGate,
+  type ClusterTls,
+  type NodeIdentity,
+  type PeerGate,
+  type PeerListeners,
+  type Refusal,
+  type RoleName,
+} from "@moldau/rpc";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { repeatAligned } from "@moldau/timers";
-import { TrustedConnections } from "@moldau/tls";
-import { decideProtection, type Protection } from "./decide";
-import { hasEarlierData, markIfNew, markProtected } from "./earlier-data";
-import { openListenerStores } from "./listener-stores";
+import { type Credentials, TrustedConnections } from "@moldau/tls";
+import { decideProtection, type ListenerCalls, type NodePort, type Protection } from "./decide";
+import { credentialsFor, ownAccount } from "./listener-credentials";
+import { type GateParts, listenerGate } from "./listener-gate";
+import { followListenerStores, openListenerStores, type StoresByListener } from "./listener-stores";
 import { type NodeCertificate, readNodeCertificate, stampOf } from "./node-certificate";
 import { storedClusterId } from "./own-cluster";
 import { refusalLog } from "./refusal-log";
@@ -13,12 +23,16 @@ import { refusalLog } from "./refusal-log";
 /** The protection of a node's connections to other processes, while it runs. */
 export interface ClusterSecurity {
   readonly protection: Protection;
-  /** Undefined without certificates. */
+  /** Undefined without node certificates. */
   readonly tls: ClusterTls | undefined;
-  /** Call it before the node's roles write anything, so that a new node's data never counts as that of an earlier release. */
-  starting(): Promise<void>;
-  /** Call it when the roles have started. A node from an earlier release that has started with certificates then needs them. */
-  started(): void;
+  /** The TLS of the admin port. */
+  readonly adminTls: ClusterTls | undefined;
+  /** How the node authenticates at Kafka's listeners; undefined if it does not use them. */
+  readonly credentials: Pick<PeerListeners, "toControllers" | "toBrokers"> | undefined;
+  /** Returns what a port requires of peers without a node certificate; undefined if nothing. @throws ConfigError */
+  gateOf(port: NodePort, node: Pick<GateParts, "config" | "access" | "observer" | "audit">): PeerGate | undefined;
+  /** Applies the stores that are set at run time. */
+  follow(config: DynamicConfig): void;
   /** Call it when the metadata name the cluster. From then on certificates for other clusters are rejected, whatever this node's own says. */
   joined(clusterId: string): void;
   /** Logs a rejected connection or call, at most once a minute for each reason and address. */
@@ -38,48 +52,25 @@ export interface ClusterSecurityOptions {
 
 const CHECK_MS = 2_000;
 
-/**
- * Decides how a node is protected, and reads its certificate. An open node is logged as a warning at each start. Rejects with a
- * ConfigError if the node must not start with this configuration.
- */
+/** A listener's certificate names neither a node nor a role. */
+const anyNode: NodeIdentity = { clusterId: undefined, nodeId: undefined, roles: ["monitor"] };
+
+/** Decides how a node is protected, and reads its credentials. Rejects with a ConfigError if the node must not start. */
 export async function openClusterSecurity(options: ClusterSecurityOptions): Promise<ClusterSecurity> {
-  const { config, log } = options;
-  // A node whose data predates node certificates may run without them, until it has once started with them (`earlier-data.ts`).
-  const predatesCertificates = hasEarlierData(config);
-  const protection = decideProtection(config, { hasEarlierData: () => predatesCertificates });
-  const starting = () => markIfNew(config);
-  const started = (): void => {
-    if (!predatesCertificates || protection.kind === "certificates") markProtected(config);
-  };
-  const onRefused = refusalLog(log, () => performance.now());
-  if (protection.kind === "open") {
-    log[config.boolean("moldau.cluster.insecure.warning") ? "warn" : "info"](
-      `INSECURE: ${protection.where} without certificates, since ${protection.because}. ` +
-        "Anyone who can reach the RPC ports can read and change all data. Create certificates with moldau cert node",
-    );
-  }
+  const { nodeId, config, log } = options;
+  const protection = decideProtection(config, hostname());
+  const { certificates, ports, calls, isSecuredAlone, admin } = protection;
+  const accounts = (calls?.needed ?? []).filter(({ name }) => listenerSecurity(config, name).hasLogins);
+  for (const listener of accounts) ownAccount(config, listener);
+  for (const { level, text } of protection.notes) log[level](text);
+  const stores = await openListenerStores(config, [
+    ...ports.flatMap(({ admits }) => (typeof admits === "string" ? [] : admits.listeners.slice(0, 1))),
+    ...(calls ? [calls.toControllers.name, calls.toBrokers.name] : []),
+  ]);
+  const certificate = certificates === undefined ? undefined : await followedCertificate(certificates, options);
   let clusterId: string | undefined;
-  const joined = (id: string): void => void (clusterId = id);
-  if (protection.kind === "single-node") {
-    log.info(
-      `this node accepts no other nodes at listener ${protection.listener}; they need moldau.cluster.certificates`,
-    );
-  }
-  if (protection.kind === "stores") {
-    return { protection, ...(await openListenerStores(config, protection, log)), starting, started, joined, onRefused };
-  }
-  if (protection.kind !== "certificates")
-    return { protection, tls: undefined, starting, started, joined, onRefused, close: () => undefined };
-  const certificate = await followedCertificate(protection.folder, options);
-  const { acceptsPlaintext } = protection;
-  if (acceptsPlaintext) {
-    log.warn(
-      "INSECURE: moldau.cluster.insecure=true still accepts processes without certificates; " +
-        "remove it once every node has a certificate",
-    );
-  }
-  const tls: ClusterTls = {
-    acceptsPlaintext,
+  const tls: ClusterTls | undefined = certificate && {
+    acceptsPlaintext: admin === "anyone",
     connections: certificate.connections,
     get context() {
       return certificate.now.credentials.context;
@@ -90,7 +81,51 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
       return { ...identity, clusterId: identity.clusterId ?? (clusterId ??= storedClusterId(config)) };
     },
   };
-  return { protection, tls, starting, started, joined, onRefused, close: certificate.close };
+  const quorumAccount = (name: string) => {
+    const listener = accounts.find((each) => each === calls?.toControllers && each.name === name);
+    return listener && ownAccount(config, listener);
+  };
+  return {
+    protection,
+    tls,
+    adminTls: typeof admin === "string" ? tls : adminTlsOf(stores.get(admin.stores)!),
+    credentials: calls && credentialsOf(config, calls, stores),
+    gateOf({ admits }, node) {
+      if (admits === "anyone") return undefined;
+      if (admits === "nobody")
+        return closedGate("this node accepts no other nodes until it has moldau.cluster.certificates");
+      return listenerGate(admits.listeners, { ...node, nodeId, stores, isSecuredAlone, quorumAccount });
+    },
+    follow: (dynamic) => followListenerStores(stores, dynamic),
+    joined: (id) => void (clusterId = id),
+    onRefused: refusalLog(log, () => performance.now()),
+    close() {
+      certificate?.close();
+      for (const each of stores.values()) each.close();
+    },
+  };
+}
+
+function credentialsOf(config: Config, calls: ListenerCalls, stores: StoresByListener): ClusterSecurity["credentials"] {
+  const toControllers = credentialsFor(config, calls.toControllers, stores);
+  const toBrokers =
+    calls.toBrokers === calls.toControllers ? toControllers : credentialsFor(config, calls.toBrokers, stores);
+  return {
+    toControllers: calls.mayNeedBrokerCredentials ? { ...toBrokers, triesPlaintext: true } : toControllers,
+    toBrokers,
+  };
+}
+
+function adminTlsOf(credentials: Credentials): ClusterTls {
+  return {
+    get context() {
+      return credentials.context;
+    },
+    connections: credentials.connections,
+    identity: anyNode,
+    defaultIdentity: anyNode,
+    acceptsPlaintext: false,
+  };
 }
 
 /** Loads the certificate in a folder, and reloads it when its files change. If the new files are unusable, the previous one stays. */

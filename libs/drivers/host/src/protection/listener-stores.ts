@@ -1,70 +1,50 @@
-// Nodes with a configuration of Apache Kafka authenticate each other with the keystore and truststore of their SSL listeners.
-import { type Config, ConfigError, listenerSecurity } from "@moldau/config";
-import type { ClusterTls, NodeIdentity } from "@moldau/rpc";
-import type { Logger } from "@moldau/telemetry";
+// The keystores and truststores of the listeners that secure the connections between nodes.
+import { type Config, ConfigError, type DynamicConfig, listenerSecurity } from "@moldau/config";
 import { Credentials, TlsError, type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 
-/** A listener's certificate names neither a node nor a role. */
-const anyNode: NodeIdentity = {
-  clusterId: undefined,
-  nodeId: undefined,
-  roles: ["controller", "broker", "coordinator", "gateway"],
-};
-
-/**
- * Why the stores of these listeners cannot stand in for node certificates; undefined if they can. Every certificate that the truststore
- * accepts may make all internal calls. Kafka grants the same at an SSL listener, but only if there is no authorizer.
- */
-export function storesProblem(
-  config: Pick<Config, "string" | "text" | "isSet">,
-  listeners: readonly string[],
-): string | undefined {
-  const other = listeners.find((name) => listenerSecurity(config, name).protocol !== "SSL");
-  if (other !== undefined) {
-    const { protocol, hasLogins } = listenerSecurity(config, other);
-    return hasLogins ? "nodes do not authenticate each other with SASL" : `listener ${other} uses ${protocol}`;
-  }
-  if (config.string("authorizer.class.name") !== "") {
-    return "with an authorizer, the certificates of clients must not count as those of nodes";
-  }
-  const stores = listeners.map((name) => {
-    const { keystore, truststore } = settingsOf(config, name);
-    return keystore && truststore && JSON.stringify([keystore, truststore]);
-  });
-  if (stores.includes(undefined)) return "it needs both a keystore and a truststore";
-  return new Set(stores).size > 1 ? `the listeners ${listeners.join(" and ")} have different stores` : undefined;
+/** The keys of a listener's TLS that may change at run time, for one listener or for all. Kafka applies only those of the stores. */
+export function dynamicTlsKeys(listener: string): string[] {
+  const keys = [
+    "ssl.keystore.location",
+    "ssl.keystore.password",
+    "ssl.keystore.key",
+    "ssl.keystore.certificate.chain",
+    "ssl.key.password",
+    "ssl.truststore.location",
+    "ssl.truststore.password",
+    "ssl.truststore.certificates",
+    "ssl.client.auth",
+    "ssl.enabled.protocols",
+    "ssl.cipher.suites",
+    "ssl.endpoint.identification.algorithm",
+  ];
+  return [...keys, ...keys.map((key) => `listener.name.${listener.toLowerCase()}.${key}`)];
 }
 
-/** Loads the stores of a listener, and follows changes of their files. Rejects with a ConfigError. */
-export async function openListenerStores(
-  config: Pick<Config, "string" | "text" | "isSet">,
-  { listener, hasPlaintextControllers }: { listener: string; hasPlaintextControllers: boolean },
-  log: Pick<Logger, "warn" | "info">,
-): Promise<{ readonly tls: ClusterTls; close(): void }> {
-  // The gateway loads the same files for the listener's clients, and reports later problems with them.
-  const credentials = await Credentials.load(settingsOf(config, listener)).catch((error: unknown) => {
-    throw error instanceof TlsError ? new ConfigError(`listener ${listener}: ${error.message}`) : error;
+/** The stores by listener. They follow changes of their files. The gateway loads the same files for clients, and reports their problems. */
+export type StoresByListener = ReadonlyMap<string, Credentials>;
+
+/** Loads the stores of those listeners that have TLS. Rejects with a ConfigError. */
+export async function openListenerStores(config: Config, listeners: Iterable<string>): Promise<StoresByListener> {
+  const encrypted = [...new Set(listeners)].filter((name) => listenerSecurity(config, name).isEncrypted);
+  const opened = encrypted.map(async (name) => {
+    try {
+      return [name, await Credentials.load(tlsSettingsOfNodes(config, name))] as const;
+    } catch (error) {
+      throw error instanceof TlsError ? new ConfigError(`listener ${name}: ${error.message}`) : error;
+    }
   });
-  log.info({ listener }, "nodes authenticate each other with the keystore and truststore of a listener");
-  if (hasPlaintextControllers) {
-    log.warn(
-      "this node calls the controllers in plaintext and rejects their calls, so they must not be brokers too, and raising a feature level fails; moldau cert node creates certificates for all nodes",
-    );
-  }
-  const tls: ClusterTls = {
-    get context() {
-      return credentials.context;
-    },
-    connections: credentials.connections,
-    identity: anyNode,
-    defaultIdentity: anyNode,
-    acceptsPlaintext: false,
-    hasPlaintextControllers,
-  };
-  return { tls, close: () => credentials.close() };
+  return new Map(await Promise.all(opened));
 }
 
-function settingsOf(config: Pick<Config, "string" | "text" | "isSet">, listener: string): TlsSettings {
-  const security = listenerSecurity(config, listener);
-  return tlsSettingsOf((key) => security.read(key));
+/** Applies the stores that are set at run time. Unusable ones change nothing. */
+export function followListenerStores(stores: StoresByListener, config: DynamicConfig): void {
+  for (const [name, credentials] of stores) {
+    const update = () => void credentials.update(tlsSettingsOfNodes(config, name)).catch(() => undefined);
+    config.onChange(dynamicTlsKeys(name), update);
+  }
+}
+
+export function tlsSettingsOfNodes(config: Pick<Config, "text" | "isSet">, listener: string): TlsSettings {
+  return tlsSettingsOf(listenerSecurity(config, listener).read);
 }

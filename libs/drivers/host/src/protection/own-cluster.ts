@@ -2,7 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseProperties } from "@moldau/base";
 import type { Config } from "@moldau/config";
-import { directoriesOf } from "./earlier-data";
+
+/** Where a node keeps its data. */
+export function directoriesOf(config: Pick<Config, "list">): string[] {
+  return [...new Set([...config.list("metadata.log.dir"), ...config.list("log.dirs")])];
+}
 
 /** The id of a node's cluster, as its configuration or its data have it; undefined while it is new, and if it keeps no data. */
 export function storedClusterId(config: Pick<Config, "list" | "string">): string | undefined {

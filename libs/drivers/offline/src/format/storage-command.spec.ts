@@ -21,13 +21,11 @@ import { storageCommand } from "./storage-command";
 const CLUSTER = "MkU3OEVBNTcwNTJENDM2Qg";
 let dir: string;
 let config: string;
-let marked: number;
 
 beforeEach(() => {
   dir = mkdtempSync(join(tmpdir(), "moldau-storage-"));
   config = join(dir, "server.properties");
   writeFileSync(config, `node.id=3\nlog.dirs=${dir}/a,${dir}/b\nmetadata.log.dir=${dir}/a\n`);
-  marked = 0;
 });
 afterEach(() => rmSync(dir, { recursive: true }));
 
@@ -39,7 +37,6 @@ async function run(...args: string[]): Promise<string> {
     newUuid: () => "AAAAAAAAAAAAAAAAAAAAAQ",
     randomBytes: (length) => new Uint8Array(length).fill(5),
     nowMs: () => 0,
-    onNewNode: () => marked++,
   });
   return String(out.read(out.readableLength) ?? "");
 }
@@ -56,7 +53,7 @@ it("formats each directory once, and adds the first users to the metadata", asyn
     `Formatting metadata directory ${dir}/a with metadata.version 25.\nFormatting data directory ${dir}/b with metadata.version 25.\n`,
   );
   expect(readFileSync(join(dir, "b", "meta.properties"), "utf8")).toContain(`cluster.id=${CLUSTER}`);
-  expect([marked, readdirSync(join(dir, "b"))]).toEqual([1, ["meta.properties"]]);
+  expect(readdirSync(join(dir, "b"))).toEqual(["meta.properties"]);
   const file = join(dir, "a", "bootstrap.checkpoint");
   expect(statSync(file).mode & 0o777).toBe(0o400);
   // The name under which the importer finds it.

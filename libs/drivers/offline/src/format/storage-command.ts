@@ -13,8 +13,6 @@ export interface StorageEnvironment extends Output {
   readonly newUuid: () => Uuid;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly nowMs: () => number;
-  /** Called for directories of a node that did not exist before. */
-  readonly onNewNode: (config: LoadedConfig) => void;
 }
 
 interface FormatFlags {
@@ -129,8 +127,8 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
     say(`Formatting ${kind} directory ${directory} with ${METADATA_VERSION} ${level}.`);
   }
   if (fresh.length === 0) say("All of the log directories are already formatted.");
-  if (fresh.includes(metadataDirectory)) environment.onNewNode(config);
-  else if (accounts.length > 0) say("No user was added: to add users to an existing cluster, use moldau user create.");
+  if (!fresh.includes(metadataDirectory) && accounts.length > 0)
+    say("No user was added: to add users to an existing cluster, use moldau user create.");
   for (const problem of startProblems(file)) environment.err.write(`warning: the node would not start: ${problem}\n`);
   if (typeof flags.initialControllers === "string") {
     const voters = flags.initialControllers.split(",").map((each) => each.replace(/:[A-Za-z0-9_-]{22}$/, ""));

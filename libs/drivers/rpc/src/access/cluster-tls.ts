@@ -13,8 +13,6 @@ export interface ClusterTls {
   readonly identity: NodeIdentity;
   /** What a trusted certificate stands for if it names no identity. Default: it is rejected. */
   readonly defaultIdentity?: NodeIdentity | undefined;
-  /** Whether the controllers have no certificates, and are called in plaintext. Their own calls are rejected. */
-  readonly hasPlaintextControllers?: boolean | undefined;
   /** While a cluster changes over: processes without certificates are served too, and called in plaintext. */
   readonly acceptsPlaintext: boolean;
 }

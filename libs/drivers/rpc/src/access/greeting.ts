@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 
 /**
@@ -13,16 +14,16 @@ export const BULK_PROTOCOL = "moldau-bulk";
 const GRPC_PROTOCOL = "h2";
 export const SERVED_PROTOCOLS = [ROLES_PROTOCOL, BULK_PROTOCOL, GRPC_PROTOCOL];
 
-const LINE_BYTES_MAX = 2048;
+const LINE_BYTES_MAX = 8192;
 
 export function greet(socket: TLSSocket, refusal: string | undefined, done: () => void): void {
   if (socket.alpnProtocol === GRPC_PROTOCOL) return done();
-  const line = (refusal ?? "").replaceAll("\n", " ").slice(0, LINE_BYTES_MAX / 4);
+  const line = (refusal ?? "").replaceAll("\n", " ").slice(0, LINE_BYTES_MAX / 16);
   socket.write(`${line}\n`, done);
 }
 
-/** Reads the greeting, and returns later bytes to the socket's buffer. Rejects if the connection ends first. */
-export function readGreeting(socket: TLSSocket): Promise<string> {
+/** Reads a line, such as the greeting, and returns later bytes to the socket's buffer. Rejects if the connection ends first. */
+export function readLine(socket: Socket): Promise<string> {
   return new Promise((resolve, reject) => {
     let read = Buffer.alloc(0);
     const end = (settle: () => void): void => {
@@ -35,11 +36,13 @@ export function readGreeting(socket: TLSSocket): Promise<string> {
       const at = read.indexOf(10);
       if (at < 0 && read.length <= LINE_BYTES_MAX) return;
       end(() => {
+        if (at < 0) return reject(new Error("sent a line that is too long"));
         if (at + 1 < read.length) socket.unshift(read.subarray(at + 1));
-        resolve(read.toString("utf8", 0, Math.max(at, 0)));
+        resolve(read.toString("utf8", 0, at));
       });
     };
     const gone = (): void => end(() => reject(new Error("closed the connection after the handshake")));
-    socket.on("data", take).on("close", gone);
+    if (socket.destroyed) gone();
+    else socket.on("data", take).on("close", gone).resume();
   });
 }

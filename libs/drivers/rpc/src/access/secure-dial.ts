@@ -2,7 +2,7 @@ import type { Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import type { NodeIdentity } from "@moldau/node-access";
 import { type CertificateFacts, type ClusterTls, factsOf, type Refusal } from "./cluster-tls";
-import { readGreeting } from "./greeting";
+import { readLine } from "./greeting";
 import { type Expected, judge } from "./peer-certificate";
 
 export interface DialSecurity {
@@ -29,7 +29,7 @@ export class SetupTimeout extends Error {}
 /** Starts TLS on a new connection. Resolves when both sides have accepted each other's certificate. */
 export async function secureDialled(below: Socket, security: DialSecurity): Promise<TLSSocket> {
   const { tls, peer, onRefused } = security;
-  const socket = await handshake(below, security);
+  const socket = await handshake(below, tls, security);
   const refuse = (by: Refusal["by"], reason: string): Error => {
     const certificate = socket.getPeerX509Certificate();
     onRefused({ by, peer, reason, certificate: certificate && factsOf(certificate) });
@@ -38,20 +38,25 @@ export async function secureDialled(below: Socket, security: DialSecurity): Prom
   };
   const verdict = judge(socket, tls, security.expected());
   if ("refusal" in verdict) throw refuse("us", verdict.refusal);
-  const reason = await readGreeting(socket);
+  const reason = await readLine(socket);
   if (reason !== "") throw refuse("peer", reason);
   security.onIdentity(verdict.identity, factsOf(verdict.certificate));
   return socket;
 }
 
-function handshake(below: Socket, { tls, protocol }: DialSecurity): Promise<TLSSocket> {
+/** Performs a TLS handshake. The caller must check the peer's certificate. */
+export function handshake(
+  below: Socket,
+  tls: Pick<ClusterTls, "context" | "connections">,
+  { protocol, servername }: { protocol: string; servername?: string | undefined },
+): Promise<TLSSocket> {
   tls.connections?.add(below);
   return new Promise((resolve, reject) => {
     const socket = connect({
       socket: below,
       secureContext: tls.context,
       ALPNProtocols: [protocol],
-      // `secureDialled` checks the certificate, by role and cluster instead of the host name.
+      servername,
       rejectUnauthorized: false,
       checkServerIdentity: () => undefined,
     });

@@ -4,31 +4,25 @@ import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
 import { factsOf, type ClusterTls, type Refusal } from "./cluster-tls";
 import { greet, SERVED_PROTOCOLS } from "./greeting";
-import type { Caller } from "../connections/served-connections";
-import { judge } from "./peer-certificate";
 import { HANDSHAKE_MS, tlsServer } from "./tls-server";
 
 /** The limit on concurrent handshakes. A further one ends the oldest handshake of the address that has the most. */
-const HANDSHAKES_MAX = 256;
+export const HANDSHAKES_MAX = 256;
 /** Time between two handshakes, each of which takes about a millisecond of CPU. Peers above the rate wait. Unit: ms. */
 const PACE_MS = 4;
 /** Handshakes that may begin at the same time, as when a cluster starts. */
 const BURST = 32;
 
-export interface SecuredConnection {
-  readonly socket: TLSSocket;
-  /** The TCP connection below it, which counts what really arrives. */
-  readonly below: Socket;
-  readonly caller: Caller;
-}
+/** `accept` gets the TCP connection below the TLS socket, which counts what really arrives. */
+export type HandshakeVerdict = { readonly refusal: string } | { accept(this: void, below: Socket): void };
 
 /**
- * Returns a function that starts TLS on an accepted connection. `accept` gets those whose certificate is one of this cluster; all others are
- * closed, after they were told why.
+ * Returns a function that starts TLS on an accepted connection. `judge` decides about each peer after its handshake. Rejected peers are
+ * told why, and disconnected.
  */
 export function secureConnections(
-  tls: ClusterTls,
-  accept: (connection: SecuredConnection) => void,
+  tls: Pick<ClusterTls, "context" | "connections">,
+  judge: (socket: TLSSocket) => HandshakeVerdict,
   onRefused: (refusal: Refusal) => void,
 ): (socket: Socket) => void {
   const { server, start } = tlsServer(tls, { ALPNProtocols: SERVED_PROTOCOLS });
@@ -47,12 +41,10 @@ export function secureConnections(
     // The peer is neither a node nor a gRPC tool, or it has already disconnected.
     if (!socket.alpnProtocol || below === undefined) return void socket.destroy();
     // After the handshake, `greet` tells the peer whether it is accepted, or why not.
-    const verdict = judge(socket, tls);
-    if ("identity" in verdict) {
-      const caller = { identity: verdict.identity, certificate: factsOf(verdict.certificate) };
-      return greet(socket, undefined, () => accept({ socket, below, caller }));
-    }
-    const { refusal: reason, certificate } = verdict;
+    const verdict = judge(socket);
+    if ("accept" in verdict) return greet(socket, undefined, () => verdict.accept(below));
+    const reason = verdict.refusal;
+    const certificate = socket.getPeerX509Certificate();
     onRefused({ by: "us", peer, reason, certificate: certificate && factsOf(certificate) });
     greet(socket, reason, () => socket.end());
     setTimeout(() => socket.destroy(), HANDSHAKE_MS).unref();
@@ -88,7 +80,7 @@ export function secureConnections(
 }
 
 /** The oldest socket of the address that has the most, so that one address cannot displace the nodes at others. */
-function oldestOfMost(sockets: Iterable<Socket>): Socket {
+export function oldestOfMost(sockets: Iterable<Socket>): Socket {
   const byAddress = new Map<string | undefined, Socket[]>();
   for (const socket of sockets) {
     const same = byAddress.get(socket.remoteAddress) ?? [];

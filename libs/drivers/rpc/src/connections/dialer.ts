@@ -2,6 +2,7 @@ import { formatAddress, timerMs } from "@moldau/base";
 import { connect, type LookupFunction, type Socket } from "node:net";
 import { type Received, ReceiveActivity } from "./receive-activity";
 import type { RpcAddress } from "../service";
+import { authenticateDialled, type ListenerDial } from "../access/listener-dial";
 import { secureDialled, type DialSecurity, PlaintextPeer, SetupTimeout } from "../access/secure-dial";
 
 export interface DialerOptions {
@@ -15,8 +16,14 @@ export interface DialerOptions {
   setupTimeoutMaxMs: number;
   /** A connection on which nothing arrives for this long is closed. */
   silenceMs: number;
-  /** Without it, connections are in plaintext. */
+  /** Node certificates. Without them and without `listener`, connections are in plaintext. */
   security?: DialSecurity | undefined;
+  /** The security of the peer's listener. */
+  listener?: ListenerDial | undefined;
+  /** Supplies connections that the peer has opened, so that none are dialled (`callbacks.ts`). */
+  callback?: ((timeoutMs: number) => Promise<Socket>) | undefined;
+  /** Whether the caller of `dial` watches and closes the connection from then on. */
+  handsOver?: boolean;
   /** Called if the peer closes a connection without sending a byte, as a peer that requires TLS does with a plaintext one. */
   onUnheard?: () => void;
 }
@@ -33,6 +40,8 @@ const END_MS = 500;
  */
 export class Dialer {
   private timeoutMs: number;
+  /** With `triesPlaintext`: whether the next connection is in plaintext. Each rejection changes that. */
+  private isPlaintextTurn: boolean;
   /** The current connection, and earlier ones that still answer their last calls. */
   private readonly connections = new Map<Socket, ReceiveActivity>();
 
@@ -41,25 +50,51 @@ export class Dialer {
     private readonly options: DialerOptions,
   ) {
     this.timeoutMs = options.setupTimeoutMs;
+    this.isPlaintextTurn = this.triesPlaintext;
   }
 
   /** Resolves with the connected socket, which is closed later if nothing arrives on it. */
   async dial(): Promise<Socket> {
-    const { security } = this.options;
-    if (security === undefined) return this.connect();
-    try {
-      return await secureDialled(await this.connect(), security);
-    } catch (error) {
-      if (!(error instanceof PlaintextPeer) || !security.tls.acceptsPlaintext) throw error;
-      return this.connect();
+    const { security, listener, callback } = this.options;
+    if (callback !== undefined) return this.watch(await callback(this.timeoutMs));
+    if (security !== undefined) {
+      try {
+        return await this.open((below) => secureDialled(below, security));
+      } catch (error) {
+        if (!(error instanceof PlaintextPeer) || !security.tls.acceptsPlaintext) throw error;
+      }
     }
+    if (listener === undefined || this.isPlaintextTurn) return this.open();
+    return this.open((below) =>
+      authenticateDialled(below, this.address.host, listener).catch((error: unknown) => {
+        this.isPlaintextTurn = this.triesPlaintext;
+        throw error;
+      }),
+    );
+  }
+
+  private get triesPlaintext(): boolean {
+    return this.options.listener?.credentials.triesPlaintext === true;
+  }
+
+  private async open(secure?: (below: Socket) => Promise<Socket>): Promise<Socket> {
+    const below = await this.connect();
+    const socket = secure === undefined ? below : await secure(below);
+    if (this.options.handsOver) this.connections.delete(below);
+    return socket;
+  }
+
+  private watch(socket: Socket): Socket {
+    this.connections.set(socket, new ReceiveActivity(socket, this.options.silenceMs));
+    return socket.once("close", () => this.connections.delete(socket));
   }
 
   private connect(): Promise<Socket> {
     const { host, port } = this.address;
     const { lookup } = this.options;
     const socket = connect({ host, port, lookup, noDelay: true, autoSelectFamilyAttemptTimeout: ADDRESS_MS });
-    this.connections.set(socket, new ReceiveActivity(socket, this.options.silenceMs));
+    this.watch(socket);
+    const { isPlaintextTurn } = this;
     const timer = setTimeout(() => this.tooLate(socket), timerMs(this.timeoutMs));
     let isOpen = false;
     return new Promise((resolve, reject) => {
@@ -71,8 +106,10 @@ export class Dialer {
       socket.on("error", reject);
       socket.once("close", () => {
         clearTimeout(timer);
-        this.connections.delete(socket);
-        if (isOpen && socket.bytesRead === 0 && socket.errored === null) this.options.onUnheard?.();
+        if (isOpen && socket.bytesRead === 0) {
+          if (isPlaintextTurn) this.isPlaintextTurn = false;
+          else if (this.options.listener === undefined && socket.errored === null) this.options.onUnheard?.();
+        }
         reject(new Error(`${formatAddress(host, port)} closed the connection`));
       });
     });
@@ -99,7 +136,7 @@ export class Dialer {
   }
 
   private tooLate(socket: Socket): void {
-    if (socket.bytesRead > 0) return;
+    if (socket.bytesRead > 0 || !this.connections.has(socket)) return;
     const spentMs = this.timeoutMs;
     this.timeoutMs = Math.max(spentMs, Math.min(2 * spentMs, this.options.setupTimeoutMaxMs));
     socket.destroy(

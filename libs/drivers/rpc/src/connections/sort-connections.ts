@@ -1,6 +1,8 @@
 import type { Socket } from "node:net";
 import { SERVED_PROTOCOLS } from "../access/greeting";
+import { LOGIN_MARK } from "../access/node-login";
 import { BULK_MARK } from "../bulk/preface";
+import { CALLBACK_MARK } from "./callbacks";
 import { protocolsOffered, TLS_RECORD } from "./client-hello";
 
 /** The first byte of HTTP/2's preface ("PRI"). A request of Kafka that begins with it would be longer than a gigabyte. */
@@ -18,6 +20,10 @@ export interface Sorted {
   peer(socket: Socket): void;
   /** The bulk lane of such a process, a second connection that carries large record batches. */
   bulk?: ((socket: Socket) => void) | undefined;
+  /** Another process of the cluster, before its SASL login. */
+  login?: ((socket: Socket) => void) | undefined;
+  /** A broker's connection for the calls of a controller (`callbacks.ts`). */
+  callback?: ((socket: Socket) => void) | undefined;
   /** Another process of the cluster, before its TLS handshake. Without this handler, every TLS connection is a client's. */
   securePeer?: ((socket: Socket) => void) | undefined;
   /** A client of Kafka, with or without TLS. Absent if the port is not shared; then nobody else is served. */
@@ -29,7 +35,7 @@ export interface Sorted {
  * clients. The first bytes decide. With TLS, a process of the cluster names its protocol in the first message (ALPN), which
  * Kafka clients do not. The bytes that were read are put back into the socket's buffer.
  */
-export function sortConnection(socket: Socket, { peer, bulk, securePeer, client }: Sorted): void {
+export function sortConnection(socket: Socket, { peer, bulk, login, callback, securePeer, client }: Sorted): void {
   let firstBytes: Buffer | undefined;
   const decide = (): void => {
     clearTimeout(timer);
@@ -43,6 +49,8 @@ export function sortConnection(socket: Socket, { peer, bulk, securePeer, client 
   const receiver = (): ((socket: Socket) => void) | undefined => {
     if (firstBytes?.[0] === PREFACE) return firstBytes.toString("latin1", 0, PROXY.length) === PROXY ? client : peer;
     if (firstBytes?.[0] === BULK_MARK && bulk !== undefined) return bulk;
+    if (firstBytes?.[0] === LOGIN_MARK && login !== undefined) return login;
+    if (firstBytes?.[0] === CALLBACK_MARK && callback !== undefined) return callback;
     if (firstBytes?.[0] !== TLS_RECORD || securePeer === undefined) return client;
     if (client === undefined) return securePeer;
     const offered = protocolsOffered(firstBytes);
@@ -57,7 +65,7 @@ export function sortConnection(socket: Socket, { peer, bulk, securePeer, client 
   };
   const gone = (): void => clearTimeout(timer);
   const timer = setTimeout(decide, client === undefined ? NO_CLIENTS_MS : SILENCE_MS);
-  socket.on("data", take).on("error", ignore).on("close", gone);
+  socket.on("data", take).on("error", ignore).on("close", gone).resume();
 }
 
 function ignore(): void {

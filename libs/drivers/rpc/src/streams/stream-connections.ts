@@ -3,6 +3,7 @@
 import type { Socket } from "node:net";
 import type { NodeId } from "@moldau/base";
 import { MessageSocket } from "@moldau/net";
+import type { Admission } from "../access/listener-security";
 import { writeStreamPreface } from "../bulk/preface";
 import { messageMemory } from "../pipe/message-memory";
 import { TICK_MS } from "../connections/liveness";
@@ -28,8 +29,9 @@ export class StreamConnections {
   }
 
   /** The leader's end, after the preface. */
-  accept(socket: Socket, followerId: NodeId, accept: StreamAcceptor): void {
+  accept(socket: Socket, followerId: NodeId, accept: StreamAcceptor, admission?: Admission): void {
     const connection = this.add();
+    connection.admission = admission;
     connection.attach(socket);
     connection.receiver = accept(followerId, connection);
   }
@@ -53,6 +55,7 @@ export class StreamConnections {
 /** One end of a stream. Both ends send keep-alives, and close a connection on which nothing arrives. */
 class StreamConnection implements StreamSender {
   receiver: StreamReceiver | undefined;
+  admission: Admission | undefined;
   private socket: MessageSocket | undefined;
   private isClosed = false;
   /** The follower sends nothing after its preface until the leader has responded. */
@@ -96,6 +99,8 @@ class StreamConnection implements StreamSender {
   tick(isPingDue: boolean): void {
     const { socket } = this;
     if (socket === undefined) return;
+    const refusal = this.admission?.();
+    if (refusal !== undefined) return this.close(refusal);
     this.silentTicks = socket.reads > this.reads ? 0 : this.silentTicks + 1;
     this.reads = socket.reads;
     const silentMs = this.silentTicks * TICK_MS;

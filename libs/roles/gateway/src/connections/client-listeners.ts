@@ -53,7 +53,7 @@ export class ClientListeners {
   constructor(
     private readonly server: Pick<KafkaServer<unknown>, "listen" | "unlisten">,
     private readonly log: RoleContext["telemetry"]["log"],
-    private readonly shared?: RoleContext["sharedPort"],
+    private readonly shared?: RoleContext["sharedPorts"],
     /** Prepares a listener before it opens; rejects if no client could use it. */
     private readonly prepare: (name: string) => Promise<ListenerTransport> = () => Promise.resolve({}),
   ) {}
@@ -66,7 +66,7 @@ export class ClientListeners {
   async listen({ name, host, port }: Listener): Promise<number> {
     const transport = await this.prepare(name);
     // If this process already listens at this address for calls between roles, the clients share that port.
-    const source = this.shared?.port === port && this.shared.host === host ? this.shared : undefined;
+    const source = this.shared?.find((each) => each.port === port && each.host === host);
     try {
       return await this.server.listen({ host, port, label: name, source, ...transport });
     } catch (error) {

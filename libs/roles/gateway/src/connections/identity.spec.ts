@@ -1,4 +1,5 @@
-import { anonymousAt, hostOf, identityOf } from "./identity";
+import { hostOf } from "@moldau/security";
+import { anonymousAt, identityOf } from "./identity";
 
 it.each([
   ["127.0.0.1", "127.0.0.1"],

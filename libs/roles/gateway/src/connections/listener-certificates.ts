@@ -2,26 +2,11 @@ import type { X509Certificate } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { backoffMs, timerMs } from "@moldau/base";
 import { type ListenerSecurity, listenerSecurity, type ProposedConfig } from "@moldau/config";
-import { isForControllers, parseListeners, type RoleContext } from "@moldau/host";
+import { dynamicTlsKeys, isForControllers, parseListeners, type RoleContext } from "@moldau/host";
 import type { TlsPort } from "@moldau/net";
 import { Credentials, TlsError, type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 
 type Context = Pick<RoleContext, "config" | "telemetry">;
-
-/** The keys that may change at run time, for one listener or for all. Kafka applies only those of the stores. */
-const dynamicKeys: readonly string[] = [
-  "ssl.keystore.location",
-  "ssl.keystore.password",
-  "ssl.keystore.key",
-  "ssl.keystore.certificate.chain",
-  "ssl.key.password",
-  "ssl.truststore.location",
-  "ssl.truststore.password",
-  "ssl.truststore.certificates",
-  "ssl.client.auth",
-  "ssl.enabled.protocols",
-  "ssl.cipher.suites",
-];
 
 const DAY_MS = 86_400_000;
 /** Stored settings that cannot be used are tried again, because a missing file may return. */
@@ -53,7 +38,7 @@ export class ListenerCertificates implements TlsPort {
     private readonly listener: string,
     private readonly credentials: Credentials,
   ) {
-    const keys = [...dynamicKeys, ...dynamicKeys.map((key) => `listener.name.${listener.toLowerCase()}.${key}`)];
+    const keys = dynamicTlsKeys(listener);
     this.unfollow = [
       owner.config.onChange(keys, () => void this.change()),
       owner.config.onProposal(async (next) => {

@@ -12,13 +12,12 @@ import {
   type ProposedConfig,
   securityProblems,
 } from "@moldau/config";
-import { isForControllers, type Listener, parseListeners } from "@moldau/host";
+import { isForControllers, type Listener, parseListeners, principalRulesOf } from "@moldau/host";
 import { readJaas } from "@moldau/sasl";
 import { Credentials } from "@moldau/tls";
 import { checkLogins } from "../logins/logins";
 import { clientListeners, isSame } from "./client-listeners";
 import { tlsSettingsOfListener } from "./listener-certificates";
-import { rulesOf } from "./secured-listeners";
 import { sharedListeners } from "./listener-policies";
 
 const JAAS = "sasl.jaas.config";
@@ -56,7 +55,7 @@ export async function checkListenerChange(
     const security = listenerSecurity(config, name);
     if (security.hasLogins) checkLogins(config, name);
     if (!security.isEncrypted || isOpen(name)) continue;
-    rulesOf(security, name);
+    principalRulesOf(security, name);
     (await Credentials.load(tlsSettingsOfListener(name, security))).close();
   }
   // A listener that goes away frees its port first.

@@ -1,7 +1,7 @@
-import { ConfigError, type ListenerSecurity, listenerSecurity } from "@moldau/config";
-import type { RoleContext } from "@moldau/host";
+import { type ListenerSecurity, listenerSecurity } from "@moldau/config";
+import { principalRulesOf, type RoleContext } from "@moldau/host";
 import type { Connection, ListenOptions } from "@moldau/net";
-import { principalOf, type PrincipalRule, PrincipalRulesError, readPrincipalRules } from "@moldau/security";
+import { principalOf, type PrincipalRule, PrincipalRulesError } from "@moldau/security";
 import { distinguishedName } from "@moldau/tls";
 import type { Logins } from "../logins/logins";
 import { anonymousAt, type Identity, identityOf } from "./identity";
@@ -53,7 +53,7 @@ export class SecuredListeners {
     const certificates = security.isEncrypted
       ? await ListenerCertificates.open(this.context, listener, security)
       : undefined;
-    const rules = security.isEncrypted ? rulesOf(security, listener) : [];
+    const rules = security.isEncrypted ? principalRulesOf(security, listener) : [];
     known?.certificates?.close();
     const transport: ListenerTransport = { maxLoginBytes, tls: certificates, proxies };
     this.listeners.set(listener, { security, transport, certificates, rules });
@@ -101,14 +101,5 @@ export class SecuredListeners {
 
   stop(): void {
     for (const { certificates } of this.listeners.values()) certificates?.close();
-  }
-}
-
-/** @throws ConfigError */
-export function rulesOf(security: ListenerSecurity, listener: string): PrincipalRule[] {
-  try {
-    return readPrincipalRules(security.read(RULES) ?? "DEFAULT");
-  } catch (error) {
-    throw new ConfigError(`listener ${listener}: ${RULES}: ${(error as Error).message}`);
   }
 }

@@ -1,5 +1,5 @@
 import { DynamicConfig, loadConfig } from "@moldau/config";
-import type { Accounts } from "./accounts";
+import type { Accounts } from "@moldau/host";
 import { ListenerLogins } from "./listener-logins";
 import type { TokenKeys } from "./token-keys";
 

@@ -1,5 +1,6 @@
 /** What a listener needs to authenticate clients. Its configuration is read again for each authentication. */
 import { randomBytes } from "node:crypto";
+import { type Accounts, LoginSettings, type LoginSources } from "@moldau/host";
 import {
   type Account,
   accountOfToken,
@@ -11,8 +12,6 @@ import {
   type SaslServer,
   scramServer,
 } from "@moldau/sasl";
-import type { Accounts } from "./accounts";
-import { LoginSettings, type LoginSources } from "./login-settings";
 import type { TokenKeys } from "./token-keys";
 
 export interface ListenerLoginsOptions extends LoginSources {

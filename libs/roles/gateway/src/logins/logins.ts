@@ -1,7 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { atLeastMs, type NodeId, timerMs } from "@moldau/base";
 import { type Config, listenerSecurity, type NumberKey } from "@moldau/config";
-import type { RoleContext } from "@moldau/host";
+import {
+  Accounts,
+  AuthenticationPostponed,
+  javaProperty,
+  LoginSettings,
+  PasswordHashing,
+  readLoginFile,
+  type RoleContext,
+} from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import { type Mechanism, refused } from "@moldau/sasl";
 import { rateLimited } from "@moldau/telemetry";
@@ -10,14 +18,9 @@ import { type Identity, identityOf } from "../connections/identity";
 import type { Gateway } from "../gateway";
 import type { ResponseFrame, ClientInformation } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
-import { Accounts } from "./accounts";
-import { AuthenticationPostponed } from "./authentication-postponed";
-import { javaProperty, readLoginFile } from "./java-options";
 import { ListenerLogins } from "./listener-logins";
 import { Login, type LoginRules, SessionEnded, UnexpectedRequest } from "./login";
 import { LoginRecords } from "./login-records";
-import { LoginSettings } from "./login-settings";
-import { PasswordHashing } from "./password-hashing";
 import { Revocations } from "./revocations";
 import { keyUrl, TokenKeys } from "./token-keys";
 

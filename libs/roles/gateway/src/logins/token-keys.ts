@@ -4,7 +4,7 @@ import { ConfigError } from "@moldau/config";
 import { within } from "@moldau/host";
 import { checkSignature, readKeySet, type SignedToken, type VerificationKey } from "@moldau/sasl";
 import type { RateLimitedLog } from "@moldau/telemetry";
-import { AuthenticationPostponed } from "./authentication-postponed";
+import { AuthenticationPostponed } from "@moldau/host";
 
 export interface TokenKeysOptions {
   readonly url: URL;
