@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, utimes, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync, utimes, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { listenerSecurity, loadConfig } from "@moldau/config";
 import type { ClusterSource } from "@moldau/console-api";
-import { DirectoryInUseError, nodeDisk } from "@moldau/disk";
+import { DirectoryInUseError, makePrivateDirectory, nodeDisk } from "@moldau/disk";
 import {
   type AdminServer,
   type AdminSource,
@@ -298,7 +298,7 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
   const run = join(dataDir, "run");
   try {
     await freeReservesIfFull(dataDir);
-    for (const folder of [run, join(dataDir, "log")]) mkdirSync(folder, { recursive: true });
+    for (const folder of [dataDir, run, join(dataDir, "log")]) makePrivateDirectory(folder);
     const lock = await nodeDisk.lock(run, "cluster");
     try {
       // The pid files are for people and scripts. Those of an earlier cluster refer to processes that no longer exist.

@@ -57,8 +57,11 @@ export class DirectoryInUseError extends Error {
 export interface Disk {
   /** The rules of the operating system's default file system. A mounted volume may differ. Absent: the rules of Linux. */
   readonly rules?: FileSystemRules;
-  /** Opens for reading and writing, unless `readOnly`. `create` creates a missing file, with the permissions `mode`. */
-  open(path: string, options?: { create?: boolean; mode?: number; readOnly?: boolean }): Promise<number>;
+  /**
+   * Opens for reading and writing, unless `readOnly`. `create` creates a missing file, which is private to this user. With
+   * `isShared`, the umask decides instead.
+   */
+  open(path: string, options?: { create?: boolean; isShared?: boolean; readOnly?: boolean }): Promise<number>;
   close(descriptor: number): Promise<void>;
   /** Fills `into` from `position`. Returns fewer bytes only at the end of the file. */
   read(descriptor: number, into: Uint8Array, position: number): Promise<number>;
@@ -87,8 +90,8 @@ export interface Disk {
   facts(path: string): Promise<FileFacts>;
   list(path: string): Promise<DirectoryEntry[]>;
   readFile(path: string): Promise<Uint8Array>;
-  /** Creates missing parents too. `mode`: the permissions of each new directory. */
-  makeDirectory(path: string, options?: { mode?: number }): Promise<void>;
+  /** Creates missing parents too. Each new directory is private to this user, unless `isShared`. */
+  makeDirectory(path: string, options?: { isShared?: boolean }): Promise<void>;
   rename(from: string, to: string): Promise<void>;
   /** Gives a file a second name; rejects with EEXIST if the name is in use. */
   link(existing: string, path: string): Promise<void>;
@@ -105,7 +108,7 @@ export interface Disk {
   /**
    * Keeps other processes out of a directory until the lock is released. `user` is the part of this process that locks it, "logs"
    * by default; each part can hold a directory once. Rejects with DirectoryInUseError if another process holds the directory, or
-   * may hold it.
+   * may hold it. A directory that is open to all users becomes private.
    */
   lock(directory: string, user?: string): Promise<HeldLock>;
 }

@@ -18,6 +18,13 @@ export {
   type OperatingSystem,
 } from "./file-system-rules";
 export { nodeDisk } from "./node-disk";
+export {
+  logFileModeIn,
+  makePrivate,
+  makePrivateDirectory,
+  PRIVATE_DIRECTORY_MODE,
+  PRIVATE_FILE_MODE,
+} from "./private-files";
 export { isProcessAlive } from "./lock/process-alive";
 export { type DiskReserve, RESERVE_FILE_PREFIX, type WriteKind } from "./resilient/disk-reserve";
 export { isWithin, ResilientDisk } from "./resilient/resilient-disk";

@@ -12,6 +12,7 @@ import { readDirtyPages, InlineWritePolicy } from "./scheduling/inline-write-pol
 import { kernel } from "./kernel";
 import { SyncGroups } from "./scheduling/sync-groups";
 import { idleFilesOf } from "./open-files";
+import { PRIVATE_DIRECTORY_MODE, PRIVATE_FILE_MODE } from "./private-files";
 
 type Done<T> = (error: NodeJS.ErrnoException | null, value: T) => void;
 
@@ -124,7 +125,8 @@ function writeAllNow(descriptor: number, parts: readonly Uint8Array[], position:
 export const nodeDisk: Disk = {
   rules,
   open(path, options) {
-    const open = (flags: number): Promise<number> => call((done) => fs.open(path, flags, options?.mode ?? 0o644, done));
+    const open = (flags: number): Promise<number> =>
+      call((done) => fs.open(path, flags, options?.isShared ? 0o666 : PRIVATE_FILE_MODE, done));
     if (!options?.create) return open(options?.readOnly ? fs.constants.O_RDONLY : fs.constants.O_RDWR);
     return semaphoreOf("names").run(() => open(fs.constants.O_RDWR | fs.constants.O_CREAT));
   },
@@ -240,7 +242,7 @@ export const nodeDisk: Disk = {
   },
 
   readFile: (path) => call<Buffer>((done) => fs.readFile(path, done)),
-  makeDirectory: (path, options) => makeDirectory(path, options?.mode),
+  makeDirectory: (path, options) => makeDirectory(path, options?.isShared ? 0o777 : PRIVATE_DIRECTORY_MODE),
   rename: (from, to) => nameChange((done) => fs.rename(from, to, done)),
   link: (existing, path) => nameChange((done) => fs.link(existing, path, done)),
   unlink: (path) => nameChange((done) => fs.unlink(path, done)),
@@ -275,7 +277,7 @@ function partsAfter(parts: readonly Uint8Array[], count: number): readonly Uint8
 }
 
 /** Node's recursive `mkdir` reports a full or failed disk as ENOENT, so a plain call follows to get the real error. */
-async function makeDirectory(path: string, mode: number | undefined): Promise<void> {
+async function makeDirectory(path: string, mode: number): Promise<void> {
   const make = (recursive: boolean) =>
     nameChange((done) => fs.mkdir(path, { recursive, mode }, (error) => done(error)));
   try {

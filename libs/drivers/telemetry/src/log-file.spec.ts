@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import {
+  chmodSync,
   closeSync,
   constants,
   existsSync,
@@ -11,6 +12,7 @@ import {
   readSync,
   renameSync,
   rmSync,
+  statSync,
   symlinkSync,
   truncateSync,
   writeFileSync,
@@ -121,7 +123,7 @@ it("begins a new line after one that a full disk truncated", () => {
     truncateSync(path, 1002);
     file.write("c\\n");
     console.log(lost.length, lost[0]);`;
-  const node = [process.execPath, "--require", "tsx/cjs", "-e", script];
+  const node = [process.execPath, "--conditions=@moldau/source", "--require", "tsx/cjs", "-e", script];
   // The shell's limit on file sizes, one kilobyte, simulates a full disk.
   const run = spawnSync("bash", ["-c", 'ulimit -f 1; exec "$@"', "bash", ...node], { encoding: "utf8" });
   expect(run.stdout + run.stderr).toMatch(/^1 EFBIG/);
@@ -185,4 +187,15 @@ it("keeps appending to a full file that cannot be truncated", () => {
   const file = create({ maxBytes: 4, maxFiles: 1 });
   for (const line of ["one\n", "two\n"]) expect(file.write(line)).toBe(true);
   expect(read("log/a.log")).toBe("one\ntwo\n");
+});
+
+(process.platform === "win32" ? it.skip : it)("keeps new, existing and rotated files from other users", () => {
+  const path = join(directory, "private.log");
+  for (const name of [path, `${path}.1`]) {
+    writeFileSync(name, "of an earlier release\n");
+    chmodSync(name, 0o644);
+  }
+  const file = new LogFile({ path, maxBytes: 30, maxFiles: 3 }, { lost: jest.fn(), written: jest.fn() });
+  file.write("a line that begins a new file\n");
+  expect([path, `${path}.1`, `${path}.2`].map((name) => statSync(name).mode & 0o777)).toEqual([0o600, 0o600, 0o600]);
 });

@@ -11,6 +11,7 @@ import {
 } from "node:fs";
 import { dirname } from "node:path";
 import { performance } from "node:perf_hooks";
+import { logFileModeIn, makePrivate, PRIVATE_DIRECTORY_MODE } from "@moldau/disk";
 import { LineWriter, type LossListener } from "./line-writer";
 
 export interface LogFileOptions {
@@ -25,7 +26,7 @@ export interface LogFileOptions {
 const PATH_CHECK_MS = 1_000;
 
 /**
- * A log file with a limited size. It is created again after another program has renamed, removed or truncated it (logrotate).
+ * A log file with a limited size, which other users cannot read. It is created again after another program has renamed, removed or truncated it (logrotate).
  * Lines are written synchronously, so that a crash loses none; one that cannot be written is lost, never an error.
  */
 export class LogFile {
@@ -45,11 +46,14 @@ export class LogFile {
     this.rotateAt = options.maxBytes;
     this.writer = new LineWriter(listener);
     try {
-      mkdirSync(dirname(options.path), { recursive: true });
+      mkdirSync(dirname(options.path), { recursive: true, mode: PRIVATE_DIRECTORY_MODE });
     } catch {
       // The error shows when the file is opened.
     }
     this.checkPath();
+    // Rotated files may be of a release that left them open to all users.
+    for (let number = 1; statOrUndefined(`${options.path}.${number}`); number++)
+      makePrivate(`${options.path}.${number}`);
   }
 
   /** Returns false if the line is certainly lost. */
@@ -69,13 +73,15 @@ export class LogFile {
   reopen(): void {
     if (this.writer.fd !== undefined) closeSync(this.writer.fd);
     this.writer.fd = undefined;
+    const { path } = this.options;
     const { O_WRONLY, O_APPEND, O_CREAT, O_NONBLOCK, O_NOCTTY } = constants;
     const flags = O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK | O_NOCTTY;
     try {
       // Creates only the file's own directory: a missing one above it may be a volume that is not mounted.
-      if (statOrUndefined(dirname(this.options.path)) === undefined) mkdirSync(dirname(this.options.path));
-      this.writer.fd = openSync(this.options.path, flags, 0o666);
+      if (statOrUndefined(dirname(path)) === undefined) mkdirSync(dirname(path), PRIVATE_DIRECTORY_MODE);
+      this.writer.fd = openSync(path, flags, logFileModeIn(dirname(path)));
       this.measure(fstatSync(this.writer.fd));
+      makePrivate(path);
     } catch (error) {
       this.problem = (error as Error).message;
     }

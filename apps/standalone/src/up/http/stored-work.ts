@@ -1,5 +1,6 @@
-import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { makePrivateDirectory } from "@moldau/disk";
 
 /** A service still cleans up for a moment after its work has ended. */
 const LAST_WRITES_MS = 30_000;
@@ -38,7 +39,7 @@ export class StoredWork {
   record(hasWork: boolean): void {
     try {
       if (hasWork) return rmSync(this.idleFile, { force: true });
-      mkdirSync(this.folder, { recursive: true });
+      makePrivateDirectory(this.folder);
       writeFileSync(this.idleFile, "");
     } catch (error) {
       this.onProblem(error as Error);

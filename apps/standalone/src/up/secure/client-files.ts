@@ -1,6 +1,7 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { formatProperties } from "@moldau/base";
+import { makePrivateDirectory } from "@moldau/disk";
 
 export interface ClientLogin {
   bootstrap: readonly string[];
@@ -13,7 +14,7 @@ export interface ClientLogin {
 
 /** Writes the settings with which clients authenticate, in the format of each client library. Only the owner may read the files. */
 export function writeClientFiles(folder: string, login: ClientLogin): string[] {
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  makePrivateDirectory(folder);
   return Object.entries({
     "client.properties": java(login),
     "librdkafka.conf": librdkafka(login),

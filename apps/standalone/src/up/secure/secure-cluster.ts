@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { makePrivateDirectory } from "@moldau/disk";
 import { identityOf, type NodePlan, UsageError } from "@moldau/host";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 import { issuedFolders, openAuthority, readCertificate } from "../../cert/certificate-folder";
@@ -113,17 +114,14 @@ function administratorsPassword(folder: string): string {
   const file = passwordFile(folder);
   if (existsSync(file)) return readPassword(folder);
   const password = randomBytes(18).toString("base64url");
-  mkdirSync(join(folder, ADMINISTRATOR), { recursive: true, mode: 0o700 });
+  makePrivateDirectory(join(folder, ADMINISTRATOR));
   writeFileSync(file, `${password}\n`, { mode: 0o600 });
   return password;
 }
 
 async function createCertificates(folder: string, plans: readonly NodePlan[], clusterId: string): Promise<void> {
-  // The data directory also holds all records and SCRAM credentials. It is restricted only at the first start, because the user
-  // may widen its permissions on purpose.
-  if (!existsSync(folder)) chmodSync(dirname(folder), 0o700);
+  makePrivateDirectory(folder);
   await openAuthority(folder);
-  chmodSync(folder, 0o700);
   const expiring = show(issuedFolders(folder), Date.now()).filter(({ daysLeft }) => daysLeft < RENEW_DAYS);
   if (expiring.length > 0)
     await renew(

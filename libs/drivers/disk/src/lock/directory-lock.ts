@@ -5,6 +5,7 @@ import { DirectoryInUseError, type HeldLock } from "../disk";
 import { errnoOf, isMissing } from "../errno";
 import { sharingOf } from "../file-system";
 import { type Kernel, kernel } from "../kernel";
+import { makePrivate, PRIVATE_FILE_MODE } from "../private-files";
 import { type Holder, stateOf, nameOf, parseHolder, thisProcess } from "./lock-holder";
 
 /** Kafka's name for the lock file. */
@@ -43,6 +44,7 @@ export async function lockDirectory(directory: string, user = "logs"): Promise<H
     if (heldHere.get(path) === held) heldHere.delete(path);
     throw error;
   }
+  makePrivate(directory);
   return {
     async release() {
       if (!held.users.delete(user) || held.users.size > 0) return;
@@ -64,7 +66,7 @@ export async function take(directory: string, path: string, calls: Kernel | unde
 async function takeByKernel(directory: string, path: string, calls: Kernel): Promise<Release | undefined> {
   const me = await thisProcess(true);
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-    const file = await fs.open(path, constants.O_RDWR | constants.O_CREAT, 0o644);
+    const file = await fs.open(path, constants.O_RDWR | constants.O_CREAT, PRIVATE_FILE_MODE);
     // The directory is locked too, if possible: a lock file can be removed while its holder runs.
     const folder = await fs.open(directory, constants.O_RDONLY);
     const close = async (): Promise<void> => {

@@ -81,7 +81,7 @@ export class DirectoryWriter {
   }
 
   makeFolder(path: string): Promise<void> {
-    return this.disk.makeDirectory(path, { mode: this.isShared ? 0o777 : 0o700 });
+    return this.disk.makeDirectory(path, { isShared: this.isShared });
   }
 
   private async writeTemporary(path: string, body: Body, { signal }: CallOptions): Promise<string> {
@@ -110,7 +110,7 @@ export class DirectoryWriter {
     for (let attempt = 1; ; attempt++) {
       try {
         await this.makeFolder(dirname(path));
-        return await this.disk.open(path, { create: true, mode: this.isShared ? 0o666 : 0o600 });
+        return await this.disk.open(path, { create: true, isShared: this.isShared });
       } catch (error) {
         // A concurrent deletion removes a folder while it is empty.
         if (!isMissing(error) || attempt === CREATE_ATTEMPTS_MAX) throw error;

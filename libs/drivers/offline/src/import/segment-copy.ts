@@ -1,6 +1,7 @@
 import { constants } from "node:fs";
 import * as fs from "node:fs/promises";
 import { join } from "node:path";
+import { PRIVATE_FILE_MODE } from "@moldau/disk";
 import type { ReplicaPlan } from "@moldau/kafka-import";
 import { HEADER_BYTES } from "@moldau/record-batch";
 import { LEADER_EPOCH_FILE, parseSegmentFileName, PARTITION_METADATA_FILE } from "@moldau/segment-store";
@@ -80,7 +81,7 @@ export async function copyFile(
   if (link && method === "clone") await operations.clone(from, to);
   else await fs.copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL);
   // Kafka's snapshots are read-only; the new files have to be writable.
-  await fs.chmod(to, 0o644);
+  await fs.chmod(to, PRIVATE_FILE_MODE);
   const file = await fs.open(to, "r+");
   try {
     await file.sync();

@@ -128,7 +128,7 @@ export async function writeDataDirectory(
 
   const progress = { partitions: 0, partitionsTotal: fileList.replicas.length, copiedBytes: 0 };
   const reportProgress = () => options.onProgress({ ...progress, copyBytesTotal: copyBytes });
-  for (const node of plan.nodes) await fs.mkdir(join(building, brokerDirectory(node.nodeId)));
+  for (const node of plan.nodes) await nodeDisk.makeDirectory(join(building, brokerDirectory(node.nodeId)));
   // Partitions are copied in parallel, because each file waits for its own sync. Their directories are created one at a time,
   // because their names may differ only in case.
   const oneAtATime = new Semaphore(1);

@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { mkdir, readdir, rm } from "node:fs/promises";
+import { readdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { assert } from "@moldau/base";
 import { DirectoryInUseError, type HeldLock, isMissing, nodeDisk, readText, replaceFile } from "@moldau/disk";
@@ -54,7 +54,7 @@ export async function openStateDirectory(options: StateDirectoryOptions): Promis
   const path = resolve(options.path, fileNameOf(options.applicationId));
   let lock: HeldLock | undefined;
   try {
-    await mkdir(path, { recursive: true, mode: 0o700 });
+    await nodeDisk.makeDirectory(path);
     lock = await nodeDisk.lock(path, "streams");
     return new LockedDirectory(path, await readProcessId(path), await currentBoot(), lock, options);
   } catch (error) {
@@ -109,7 +109,7 @@ class LockedDirectory implements StateDirectory {
     return this.#withClosedTask(taskId, async (location) => {
       const inMemory = stores.filter((store) => (store.storage ?? this.options.storage) === "memory");
       const onDisk = stores.filter((store) => !inMemory.includes(store));
-      if (onDisk.length > 0) await mkdir(this.path, { recursive: true, mode: 0o700 });
+      if (onDisk.length > 0) await nodeDisk.makeDirectory(this.path);
       await this.#protect(onDisk);
       const files = onDisk.length > 0 ? await TaskFiles.open(location, onDisk) : undefined;
       const state = new OpenTaskState({ inMemory, onDisk }, files, () => this.#open.delete(taskId));

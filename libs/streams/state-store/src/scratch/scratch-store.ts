@@ -1,7 +1,7 @@
 // An ordered map of strings that outlives no process. It stays on the heap up to a limit, and beyond it continues in a file.
 // Nothing is restored from that file, so its writes need not be atomic.
-import { mkdirSync } from "node:fs";
 import { dirname } from "node:path";
+import { makePrivateDirectory } from "@moldau/disk";
 import { removeSqliteFile, SqliteFile } from "../sqlite/sqlite-file";
 import { OrderedMap } from "../stores/ordered-map";
 import type { Change, ReadableStore } from "../stores/overlay-store";
@@ -109,7 +109,7 @@ export class ScratchStore {
   }
 
   #createFile() {
-    mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
+    makePrivateDirectory(dirname(this.#path));
     removeSqliteFile(this.#path);
     const file = new SqliteFile(this.#path, { isAtomic: false });
     return { file, table: file.table(TABLE) };
