@@ -19,7 +19,7 @@ const limitsMessages = { roles: roleNames, effect: "raises the size limit of mes
 const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^(log\.dirs?|min\.insync\.replicas|moldau\.disk\.reserve\.bytes)$/, { roles: ["controller", "broker"] }],
   [/^moldau\.remote\.storage\.(encryption|restore|accept|deleted)/, { roles: ["controller"] }],
-  [/^moldau\.remote\.storage\.(cache|upload|verify)\./, { roles: ["broker"] }],
+  [/^moldau\.remote\.storage\.cache\./, { roles: ["broker"] }],
   [/^remote\.log\.manager\.task\.interval\.ms$/, { roles: ["controller", "broker"] }],
   [/^(remote\.log\.storage\.system\.enable$|moldau\.remote\.storage\.)/, { roles: ["controller", "broker"] }],
   [/^delegation\.token\.secret\.key$/, { roles: ["controller", "gateway"] }],

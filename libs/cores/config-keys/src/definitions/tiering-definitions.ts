@@ -138,19 +138,6 @@ export const tieringBrokerRows = {
       "How often brokers list the bucket to delete objects that no manifest references, and to find lost ones.",
     min: 1,
   },
-  "moldau.remote.storage.verify.before.delete": {
-    type: "boolean",
-    default: true,
-    documentation:
-      "Whether a leader downloads and verifies a remote segment before it deletes the local one. With false, it checks only the size.",
-    ...dynamic,
-  },
-  "moldau.remote.storage.upload.on.shutdown": {
-    type: "boolean",
-    default: true,
-    documentation: "Whether the last replica of a partition to shut down uploads the records that the bucket lacks.",
-    ...dynamic,
-  },
   "moldau.remote.storage.deleted.topic.retention.ms": {
     type: "long",
     default: 0,

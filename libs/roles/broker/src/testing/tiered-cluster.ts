@@ -32,8 +32,6 @@ export class TieredCluster extends TestCluster {
       "remote.log.storage.system.enable": "true",
       "moldau.remote.storage.url": "file:///bucket",
       "remote.log.manager.task.interval.ms": "5",
-      // Most tests stop a broker to stand for its failure.
-      "moldau.remote.storage.upload.on.shutdown": "false",
       "remote.fetch.max.wait.ms": "5000",
       "transaction.partition.verification.enable": "false",
       ...config,
@@ -54,6 +52,7 @@ export class TieredCluster extends TestCluster {
     };
     objects.list = list.bind(this);
     this.tiering = {
+      stopsLikeCrash: true,
       sizes: { chunkBytes: 200, segmentsPerPage: 3, requestTimeoutMs: 60_000 },
       async openStore() {
         await claimed;

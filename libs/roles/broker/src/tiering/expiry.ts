@@ -50,7 +50,7 @@ export class Expiry {
    */
   async retainLocally(freshOffset: number): Promise<boolean> {
     const { hosted, shared, writer } = this.#led;
-    const { clock, config } = shared.context;
+    const { clock } = shared.context;
     await raiseLocalStart(this.#led, Math.min(writer.logStartOffset, hosted.replica.highWatermark));
     const log = await localLogOf(hosted);
     const manifest = writer.manifest!;
@@ -61,8 +61,7 @@ export class Expiry {
     if (to <= log.logStartOffset) return false;
     assert(to <= manifest.endOffset, "local retention would delete records that are not in the bucket");
     const pauseMs = clock.monotonicMs() + VERIFYING_MS_MAX;
-    const readsRecords = config.boolean("moldau.remote.storage.verify.before.delete");
-    const depthOf = ({ baseOffset }: RemoteSegment) => (readsRecords && baseOffset < freshOffset ? "records" : "list");
+    const depthOf = ({ baseOffset }: RemoteSegment) => (baseOffset < freshOffset ? "records" : "list");
     for (const { endOffset } of log.segments.filter((each) => each.endOffset <= to)) {
       const intactOffset = await this.#repairs.intactUpTo({ from: hosted.log.logStartOffset, to: endOffset }, depthOf);
       await raiseLocalStart(this.#led, intactOffset);

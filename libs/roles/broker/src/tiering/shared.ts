@@ -61,6 +61,8 @@ export interface SharedTiering {
 export interface TieringOptions {
   readonly openStore?: StoreOpener;
   readonly sizes?: TieringSizes;
+  /** For tests in which a stop stands for a failure: it uploads nothing. */
+  readonly stopsLikeCrash?: boolean;
 }
 
 export function createSharedTiering(

@@ -75,6 +75,7 @@ export class Tiering {
   /** Where the manifest ended when this broker last led the partition. */
   readonly #uploadedEnds = new WeakMap<HostedPartition, number>();
   readonly #deletedTopicUploads = new Set<Promise<void>>();
+  readonly #stopsLikeCrash: boolean;
   readonly #stopGauges: () => void;
   /** Set from the start of a shutdown: the partitions that this broker has led since. */
   #handedOver: Set<HostedPartition> | undefined;
@@ -87,6 +88,7 @@ export class Tiering {
     options: TieringOptions & { wasKilled: boolean },
   ) {
     this.#wasKilled = options.wasKilled;
+    this.#stopsLikeCrash = options.stopsLikeCrash ?? false;
     this.#context = context;
     this.#partitions = partitions;
     this.#isEnabled = context.config.boolean("remote.log.storage.system.enable");
@@ -143,7 +145,7 @@ export class Tiering {
   /** Uploads what the bucket lacks of the partitions that no other broker takes over. Roles must no longer change. */
   async uploadBeforeStop(): Promise<void> {
     const { config, observer, nodeId } = this.#context;
-    if (!this.#isEnabled || !config.boolean("moldau.remote.storage.upload.on.shutdown")) return;
+    if (!this.#isEnabled || this.#stopsLikeCrash) return;
     const deadline = this.#beginStop();
     // The controller's response to the shutdown can arrive before the metadata with the new leaders.
     const awaitsHandover = () =>
