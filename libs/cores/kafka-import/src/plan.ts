@@ -2,7 +2,13 @@
 // a node of the new cluster, with the replicas that it has. Nothing is copied here.
 
 import { isTrue, type NodeId, type Uuid } from "@moldau/base";
-import { ConfigResourceType, type MetadataImage, type PartitionImage, type TopicImage } from "@moldau/metadata";
+import {
+  type AclPolicy,
+  ConfigResourceType,
+  type MetadataImage,
+  type PartitionImage,
+  type TopicImage,
+} from "@moldau/metadata";
 import type { FoundPartition, KafkaDirectory } from "./kafka-node";
 
 /** The sources cannot be imported as requested. Commands report an error of this name as one line, and exit with status 2. */
@@ -46,6 +52,8 @@ export interface ImportPlan {
   readonly withoutSecurity: boolean;
   /** Cluster-wide settings that replace those of Kafka's configuration file. */
   readonly defaults?: ReadonlyMap<string, string>;
+  /** The settings of the authorizer in Kafka's configuration file, if that is known and has one. */
+  readonly aclPolicy?: AclPolicy | undefined;
   /** Notes for the user: differences and skipped data. */
   readonly notes: readonly string[];
 }
@@ -131,7 +139,7 @@ function noteSecurity(image: MetadataImage, { withoutSecurity }: PlanOptions, no
   if (found.length === 0) return;
   const what = found.map(([name, count]) => `${count} ${name}`).join(", ");
   if (withoutSecurity) notes.push(`${what} are skipped: every client may read and write everything`);
-  else notes.push(`${what} are imported; configure listeners, authentication and super.users as in Kafka`);
+  else notes.push(`${what} are imported; configure listeners and authentication as in Kafka`);
 }
 
 function refuseUnclean(directories: readonly KafkaDirectory[], { unclean }: PlanOptions, notes: string[]): void {

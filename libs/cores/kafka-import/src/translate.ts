@@ -2,6 +2,7 @@ import { NO_NODE, type NodeId, type Uuid } from "@moldau/base";
 import {
   clusterFeatures,
   ConfigResourceType,
+  inheritedAclPolicyRecord,
   isInternalTopic,
   type MetadataRecord,
   record,
@@ -97,7 +98,13 @@ export function translate(
   for (const [name, value] of plan.defaults ?? []) {
     records.push(record("ConfigRecord", { resourceType: ConfigResourceType.BROKER, resourceName: "", name, value }));
   }
+  if (enforcesAcls(plan)) records.push(inheritedAclPolicyRecord(plan.aclPolicy));
   return { records, notes };
+}
+
+/** An authorizer without any ACL protects the topics too, because it admits only the super users. */
+export function enforcesAcls({ withoutSecurity, image, aclPolicy }: ImportPlan): boolean {
+  return !withoutSecurity && (image.acls.size > 0 || aclPolicy !== undefined);
 }
 
 /**

@@ -57,6 +57,13 @@ export function isSameAclPolicy(a: AclPolicy | undefined, b: AclPolicy | undefin
   return a?.opensUncovered === b?.opensUncovered && a?.superUsers.join(";") === b?.superUsers.join(";");
 }
 
+/** Enforces the ACLs that a new cluster begins with, even if the configuration of its nodes lacks the authorizer. */
+export function inheritedAclPolicyRecord(
+  policy: AclPolicy = { superUsers: [], opensUncovered: false },
+): MetadataRecord {
+  return aclPolicyRecord({ ...policy, isInherited: true });
+}
+
 export function aclPolicyRecord(policy: AclPolicy | undefined): MetadataRecord {
   return storedDocuments.security.aclPolicy.record(policy);
 }

@@ -17,8 +17,8 @@ import { bucketSettingsOf } from "./settings";
  * @throws BucketError
  */
 export function previewOf(config: Config, loadSql?: LoadSql): Promise<RestoreReport> {
-  // A restore warns that ACLs have no effect if the new cluster has no authorizer. This configuration need not be that of the
-  // new cluster, so the preview assumes an authorizer, which omits the warning.
+  // A restore has a note if the new cluster has ACLs but no authorizer. This configuration need not be that of the new cluster,
+  // so the preview assumes an authorizer, which omits the note.
   const settings = { ...bucketSettingsOf(config), hasAuthorizer: true };
   return withBucket(config, (store) => previewRestore({ store, settings, loadSql, nowMs: () => Date.now() }));
 }

@@ -33,6 +33,19 @@ export function aclSettingsOf(config: AccessParts["config"]): AclPolicy {
   };
 }
 
+/** Overrides a policy with those ACL settings that the node's configuration sets. */
+export function withConfiguredSettings(
+  policy: AclPolicy,
+  config: AccessParts["config"] & Pick<Config, "isSet">,
+): AclPolicy {
+  const { superUsers, opensUncovered } = aclSettingsOf(config);
+  return {
+    ...policy,
+    ...(config.isSet("super.users") && { superUsers }),
+    ...(config.isSet("allow.everyone.if.no.acl.found") && { opensUncovered }),
+  };
+}
+
 /** Confines the users of tenants, and enforces the ACLs in `image` with the node's own policy, or else with the cluster's. */
 export function createAccess(parts: AccessParts, image: () => MetadataImage): Access {
   const denials = new DenialLog(parts.telemetry.log, parts.clock, parts.audit);

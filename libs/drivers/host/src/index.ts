@@ -1,6 +1,6 @@
 export { type AdminServer, type AdminSource, ListenError, startAdminServer } from "./admin-server";
 export { type Access, openAccess } from "@moldau/security";
-export { type AccessParts, configuredAclPolicy, createAccess } from "./access";
+export { type AccessParts, configuredAclPolicy, createAccess, withConfiguredSettings } from "./access";
 export { auditedNames, type AuditEvent, type AuditLog } from "@moldau/telemetry";
 export { type ConsoleMount, type LoadConsole, mountConsole } from "./console/mount-console";
 export type { ClientFlow, GatheredFacts, GroupFacts, ServiceSighting } from "@moldau/health";

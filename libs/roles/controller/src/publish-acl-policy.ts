@@ -1,5 +1,11 @@
-import { configuredAclPolicy, type RoleContext } from "@moldau/host";
-import { aclPolicyRecord, isSameAclPolicy, nodesWithAuthorizer, storedAclPolicy } from "@moldau/metadata";
+import { configuredAclPolicy, type RoleContext, withConfiguredSettings } from "@moldau/host";
+import {
+  type AclPolicy,
+  aclPolicyRecord,
+  isSameAclPolicy,
+  nodesWithAuthorizer,
+  storedAclPolicy,
+} from "@moldau/metadata";
 import { noContext } from "@moldau/rpc";
 import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
 import type { MetadataLog } from "./metadata/metadata-log";
@@ -16,7 +22,7 @@ interface Parts {
 /**
  * Keeps the active controller's ACL policy, its authorizer settings, in the metadata, where the nodes without such settings
  * read it. The policy is removed only when every voter is running without an authorizer, so that one controller with an
- * incomplete configuration does not turn ACLs off.
+ * incomplete configuration does not turn ACLs off. The policy of an import or a restore stays until a controller has an authorizer.
  */
 export function publishAclPolicy(
   context: RoleContext<"controller">,
@@ -37,18 +43,24 @@ export function publishAclPolicy(
     }
   }
 
+  function wantedPolicy(): AclPolicy | undefined {
+    const stored = storedAclPolicy(metadata.image);
+    return own ?? (stored?.isInherited && withConfiguredSettings(stored, config));
+  }
+
   async function publish(): Promise<void> {
-    const others = own === undefined ? quorum.describe().voters.filter(({ id }) => id !== nodeId) : [];
+    const others = wantedPolicy() === undefined ? quorum.describe().voters.filter(({ id }) => id !== nodeId) : [];
     for (const { id } of others) if (await mayHaveAuthorizer(id)) return;
-    await queue.decide(() => ({ records: [aclPolicyRecord(own)], reply: undefined }));
-    if (own === undefined && nodesWithAuthorizer(metadata.image).length === 0)
+    await queue.decide(() => ({ records: [aclPolicyRecord(wantedPolicy())], reply: undefined }));
+    if (wantedPolicy() === undefined && nodesWithAuthorizer(metadata.image).length === 0)
       telemetry.log.warn("ACLs are turned off, because no controller has authorizer.class.name");
   }
 
   function check(): void {
     const { image } = metadata;
     if (isRunning || isStopped || !quorum.isActive || image.clusterId === "") return;
-    if (isSameAclPolicy(own, storedAclPolicy(image))) return;
+    const [wanted, stored] = [wantedPolicy(), storedAclPolicy(image)];
+    if (isSameAclPolicy(wanted, stored) && wanted?.isInherited === stored?.isInherited) return;
     isRunning = true;
     void publish()
       .catch((error: unknown) => {

@@ -25,6 +25,8 @@ export interface QuorumHistory {
 export interface AclPolicy {
   readonly superUsers: readonly string[];
   readonly opensUncovered: boolean;
+  /** It came with imported or restored ACLs, and stays in force although no controller has an authorizer. */
+  readonly isInherited?: true;
 }
 
 export interface TenantMember {

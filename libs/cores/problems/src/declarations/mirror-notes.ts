@@ -341,12 +341,16 @@ export const MIRROR_NOTES = {
     remedy: "Give the applications their permissions with `moldau acl add`, and pass `--no-acls`.",
   },
   "acls-unenforced": {
-    level: "warning",
+    level: "problem",
     kind: "acl",
-    text: () =>
-      "The source has an authorizer, but this cluster has none, so ACLs are not copied and every client may read the mirrored topics. Set authorizer.class.name here, or pass --no-acls.",
-    cause: "The source has an authorizer, but this cluster has none, so every client may read the mirrored topics.",
-    remedy: "Set `authorizer.class.name` here, or pass `--no-acls`.",
+    text: ({ hasAuthorizer }: { hasAuthorizer: boolean }) =>
+      hasAuthorizer
+        ? "The source's ACLs cannot be read, and this cluster has allow.everyone.if.no.acl.found=true, so every client could read the mirrored topics. Let the mirror's user read the ACLs, or accept that with --no-acls."
+        : "The source has an authorizer, but this cluster has none, so every client could read the mirrored topics. Set authorizer.class.name here, or accept that with --no-acls.",
+    cause:
+      "The source has an authorizer, but this cluster cannot enforce its ACLs, so every client could read the mirrored topics.",
+    remedy:
+      "Set `authorizer.class.name` here, and let the mirror's user read the source's ACLs. To accept open topics, pass `--no-acls`.",
   },
   "acls-denied": {
     level: "warning",

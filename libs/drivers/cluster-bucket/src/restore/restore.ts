@@ -11,7 +11,13 @@
  * A read-only restore takes the same steps, on a store that diverts all writes to an overlay.
  */
 import { setMaxListeners } from "node:events";
-import { type BucketClaim, bucketClaimOf, type MetadataRecord, retainedTopicsOf } from "@moldau/metadata";
+import {
+  type BucketClaim,
+  bucketClaimOf,
+  inheritedAclPolicyRecord,
+  type MetadataRecord,
+  retainedTopicsOf,
+} from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError, lostEndFinder, restoredMetadata } from "@moldau/restore";
 import { type LoadSql, noteOf } from "@moldau/workloads";
@@ -145,6 +151,7 @@ async function planRestore(
       return partition === 0 && findings.appends.has(report.topic) ? { ...found, hasRecords: true } : found;
     },
   });
+  if (image.acls.size > 0 && !settings.hasAuthorizer) records.push(inheritedAclPolicyRecord());
   for (const name of findings.markers)
     records.push(...markerRecords(name, { formerClusterId: image.clusterId, brokers }));
   const topics = [...image.topicsById.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -191,7 +198,9 @@ function securityNotes({ image, missingCredentials }: FormerCluster, settings: B
     notes.push(`Users, delegation tokens and secret broker settings are missing, because ${cause}.`);
   }
   if (image.acls.size > 0 && !settings.hasAuthorizer) {
-    notes.push("The ACLs have no effect without authorizer.class.name (moldau up --secure).");
+    notes.push(
+      "The ACLs are enforced, although authorizer.class.name is not set. Set it and super.users, or use moldau up --secure.",
+    );
   }
   return notes;
 }

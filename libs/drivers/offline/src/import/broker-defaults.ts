@@ -1,8 +1,9 @@
-// Topics inherit their retention and cleanup policy from `server.properties`, which is not in Kafka's log directories.
+// Topics inherit their retention and cleanup policy from `server.properties`, which is not in Kafka's log directories. That file
+// also has the settings of the authorizer.
 import { readFileSync } from "node:fs";
 import { decodeFile, parseProperties } from "@moldau/base";
 import { ConfigError, loadConfig } from "@moldau/config";
-import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
+import { type AclPolicy, ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { OfflineError } from "../errors";
 
 const RETENTION = "log.retention.ms";
@@ -23,6 +24,7 @@ const STATIC_KEYS = ["offsets.retention.minutes", "log.cleaner.enable"];
 export interface BrokerDefaults {
   /** Cluster-wide dynamic settings that the import adds. */
   readonly defaults: ReadonlyMap<string, string>;
+  readonly aclPolicy?: AclPolicy | undefined;
   readonly notes: readonly string[];
 }
 
@@ -42,6 +44,7 @@ export function brokerDefaultsOf(image: MetadataImage, file: string | undefined)
   const defaults = new Map(carried.map(([topicKey, [key]]) => [key, effective.get(topicKey)!]));
   return {
     defaults,
+    aclPolicy: aclPolicyOf(given),
     notes: [
       ...[...defaults].map(([key, value]) => `${key}=${value} is carried over as a cluster-wide default`),
       ...STATIC_KEYS.filter((key) => given.has(key)).map(
@@ -49,6 +52,12 @@ export function brokerDefaultsOf(image: MetadataImage, file: string | undefined)
       ),
     ],
   };
+}
+
+function aclPolicyOf(given: ReadonlyMap<string, string>): AclPolicy | undefined {
+  if (!given.get("authorizer.class.name")) return undefined;
+  const superUsers = (given.get("super.users") ?? "").split(";").flatMap((name) => name.trim() || []);
+  return { superUsers, opensUncovered: given.get("allow.everyone.if.no.acl.found")?.toLowerCase() === "true" };
 }
 
 function withoutFile(dynamic: ReadonlyMap<string, string>): BrokerDefaults {

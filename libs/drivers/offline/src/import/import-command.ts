@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import {
+  enforcesAcls,
   type ImportPlan,
   type KafkaDirectory,
   kafkaImageOf,
@@ -42,8 +43,6 @@ export interface ImportArguments {
   readonly staleReplicas: boolean;
 }
 
-/** Without this authorizer, ACLs have no effect. */
-const AUTHORIZER = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 /** Ids of the controllers in `moldau up`. */
 const FIRST_CONTROLLER_ID = 201;
 
@@ -58,7 +57,7 @@ export function parseImportArguments(args: readonly string[]): ImportArguments |
     .option("--data-dir <dir>", "REQUIRED: the new data directory")
     .option(
       "--kafka-config <file>",
-      "a broker's server.properties, for the default retention and cleanup policy (default: unlimited retention)",
+      "a broker's server.properties, for the default retention, the cleanup policy and the super users (default: unlimited retention)",
     )
     .option("--dry-run", "only show what would be done", false)
     .addOption(new Option("--copy", "copy every file").conflicts("link"))
@@ -144,11 +143,19 @@ export async function importCommand(args: readonly string[], environment: Import
   const directories = given.kafkaData.map(inspectKafkaDirectory);
   const image = kafkaImageOf(newestMetadata(directories));
   const inherited = brokerDefaultsOf(image, given.kafkaConfig);
-  const plan = { defaults: inherited.defaults, ...planImport(directories, image, given) };
+  const plan = {
+    defaults: inherited.defaults,
+    aclPolicy: inherited.aclPolicy,
+    ...planImport(directories, image, given),
+  };
   const fileList = await listFiles(plan, given.link, given.dataDir);
   const controllers = Array.from({ length: given.controllers }, (_, i) => FIRST_CONTROLLER_ID + i);
   for (const line of preview(plan, fileList)) say(line);
   for (const note of [...plan.notes, ...inherited.notes]) say(`note: ${note}`);
+  if (enforcesAcls(plan))
+    say(
+      "note: ACLs are enforced from the first start; the configuration file should have Kafka's authorizer.class.name and super.users",
+    );
   if (given.dryRun) {
     for (const note of translate(plan, new Map()).notes) say(`note: ${note}`);
     say(`nothing was done (--dry-run); without it ${given.dataDir} would be created`);
@@ -189,9 +196,10 @@ function newestMetadata(directories: readonly KafkaDirectory[]): KafkaMetadata {
   );
 }
 
-function startCommand(given: ImportArguments, { image, nodes: { length: brokers } }: ImportPlan): string {
+function startCommand(given: ImportArguments, plan: ImportPlan): string {
+  const brokers = plan.nodes.length;
   const parts = ["moldau up --data", given.dataDir];
-  if (image.acls.size > 0 && !given.withoutSecurity) parts.push(`-o authorizer.class.name=${AUTHORIZER}`);
+  if (enforcesAcls(plan)) parts.push("--config FILE");
   if (brokers > 1) parts.push(`--brokers ${brokers}`);
   if (given.controllers > 1) parts.push(`--controllers ${given.controllers}`);
   return parts.join(" ");

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { SeededRandom } from "@moldau/base";
 import { kafkaImageOf } from "@moldau/kafka-import";
-import { imageOf, readMetadataRecord, unpackEntry } from "@moldau/metadata";
+import { imageOf, readMetadataRecord, storedAclPolicy, unpackEntry } from "@moldau/metadata";
 import { writeMetadataRecord } from "@moldau/protocol";
 import { appendMetadata, copyOf, edit, put } from "../testing/kafka-node";
 import { unpack } from "../testing/unpack";
@@ -240,7 +240,8 @@ it("brings users and their permissions along, or leaves them out", async () => {
     imageOf(unpackEntry(seed!.snapshot).map(readMetadataRecord), { offset: 1, epoch: 1 });
   const imported = await run("--kafka-data", kafka, "--data-dir", out);
   expect(imported.said).toContain("1 ACLs, 1 SCRAM credentials, 1 delegation tokens");
-  expect(imported.said).toContain("-o authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer");
+  expect(imported.said).toContain("ACLs are enforced from the first start");
+  expect(storedAclPolicy(seeded(imported))).toEqual({ superUsers: [], opensUncovered: false, isInherited: true });
   const { acls, scramCredentials, delegationTokens } = seeded(imported);
   expect([...acls.keys()]).toEqual(["AAAAAAAAAAAAAAAAAAAAAg"]);
   expect(scramCredentials.get("a")?.get(1)).toEqual({ salt: key, storedKey: key, serverKey: key, iterations: 4096 });
@@ -249,6 +250,19 @@ it("brings users and their permissions along, or leaves them out", async () => {
   const open = await run("--kafka-data", kafka, "--data-dir", out, "--without-security");
   expect(open.said).toContain("are skipped");
   expect([seeded(open).acls.size, seeded(open).scramCredentials.size]).toEqual([0, 0]);
+  expect(storedAclPolicy(seeded(open))).toBeUndefined();
+});
+
+it("keeps the topics closed that an authorizer without ACLs has protected", async () => {
+  const file = `${out}.properties`;
+  writeFileSync(file, "process.roles=broker\nauthorizer.class.name=Any\nsuper.users=User:a; User:b\n");
+  const { seeds } = await run("--kafka-data", kafka, "--data-dir", out, "--kafka-config", file);
+  const image = imageOf(unpackEntry(seeds[0]!.snapshot).map(readMetadataRecord), { offset: 1, epoch: 1 });
+  expect(storedAclPolicy(image)).toEqual({
+    superUsers: ["User:a", "User:b"],
+    opensUncovered: false,
+    isInherited: true,
+  });
 });
 
 it("ignores aborted and unfinished metadata transactions", () => {

@@ -1,6 +1,6 @@
 import { countText, KafkaError, kafkaErrorName } from "@moldau/base";
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
-import { type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
+import { clusterAclPolicy, type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
 import { aclPrefixOf, type AclScope, type AclVerdict, aclVerdict, selectsTopic } from "@moldau/mirror";
 import { ApiKey, readDescribeAclsResponse, writeDescribeAclsRequest } from "@moldau/protocol";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, wordOfCode } from "@moldau/security";
@@ -38,35 +38,44 @@ interface AclsOfMirror {
   readonly topics?: readonly string[];
 }
 
+/** Whether a topic without ACLs is closed in this cluster. */
+export function deniesByDefault({ context, image }: LocalCluster): boolean {
+  const opensUncovered =
+    clusterAclPolicy(image)?.opensUncovered === true || context.config.boolean("allow.everyone.if.no.acl.found");
+  return context.access.isOn && !opensUncovered;
+}
+
+/** Returns all ACLs of the source, or why it lists none. Only a source with an authorizer denies the request. */
+export async function listSourceAcls(source: Source): Promise<MirrorAcl[] | "no-authorizer" | "denied"> {
+  const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
+  if (errorCode === KafkaError.SECURITY_DISABLED) return "no-authorizer";
+  if (errorCode === KafkaError.CLUSTER_AUTHORIZATION_FAILED) return "denied";
+  if (errorCode !== KafkaError.NONE)
+    throw new MirrorError(`The source did not list its ACLs: ${kafkaErrorName(errorCode)}.`);
+  return resources.flatMap(({ resourceType, resourceName, patternType, acls }) =>
+    acls.map(({ principal, host, operation, permissionType }) => {
+      return { resourceType, resourceName, patternType, principal, host, operation, permissionType };
+    }),
+  );
+}
+
 /**
  * Reads the source's ACLs, and selects those that the mirror should copy. The notes explain what is skipped, and why. It
  * changes nothing, and rejects if the source does not respond.
  */
 export async function readSourceAcls(local: LocalCluster, source: Source, mirror: AclsOfMirror): Promise<SourceAcls> {
-  const { errorCode, resources } = await source.client.requestAny(describeAcls, ALL_ACLS);
+  const atSource = await listSourceAcls(source);
   const hasAuthorizer = local.context.access.isOn;
-  const without = (note: MirrorNote): SourceAcls => ({ wanted: undefined, notes: [note] });
-  if (errorCode === KafkaError.SECURITY_DISABLED) {
-    if (!hasAuthorizer) return { wanted: undefined, notes: [] };
-    return without(mirrorNote("acls-absent-at-source", {}));
-  }
-  if (errorCode === KafkaError.CLUSTER_AUTHORIZATION_FAILED) {
-    return without(mirrorNote("acls-denied", { grant: grantRemedy(source, ["Describe"], "cluster") }));
-  }
-  if (errorCode !== KafkaError.NONE) {
-    throw new MirrorError(`The source did not list its ACLs: ${kafkaErrorName(errorCode)}.`);
+  const without = (...notes: MirrorNote[]): SourceAcls => ({ wanted: undefined, notes });
+  if (atSource === "no-authorizer") return hasAuthorizer ? without(mirrorNote("acls-absent-at-source", {})) : without();
+  if (!hasAuthorizer) return without(mirrorNote("acls-unenforced", { hasAuthorizer }));
+  if (atSource === "denied") {
+    const denied = mirrorNote("acls-denied", { grant: grantRemedy(source, ["Describe"], "cluster") });
+    return deniesByDefault(local) ? without(denied) : without(mirrorNote("acls-unenforced", { hasAuthorizer }), denied);
   }
   const scope = scopeOf(local, mirror);
   const sorted: Record<AclVerdict, MirrorAcl[]> = { copied: [], unselected: [], administrative: [], invalid: [] };
-  for (const { resourceType, resourceName, patternType, acls } of resources) {
-    for (const { principal, host, operation, permissionType } of acls) {
-      const acl = { resourceType, resourceName, patternType, principal, host, operation, permissionType };
-      sorted[aclVerdict(acl, scope)].push(acl);
-    }
-  }
-  if (!hasAuthorizer) {
-    return without(mirrorNote("acls-unenforced", {}));
-  }
+  for (const acl of atSource) sorted[aclVerdict(acl, scope)].push(acl);
   const notes = [
     ...skippedNotes(sorted),
     ...widerNotes(sorted.copied, scope),

@@ -5,7 +5,7 @@ import { copiesServices, selectsTopic } from "@moldau/mirror";
 import { mirrorNote, mirrorNotes } from "@moldau/problems";
 import { missingAccounts } from "../access/missing-accounts";
 import { asInfo } from "../access/notes";
-import { readSourceAcls } from "../access/source-acls";
+import { deniesByDefault, readSourceAcls } from "../access/source-acls";
 import { listSourceGroups } from "../groups";
 import type { LocalCluster } from "../local-cluster";
 import { messageOf } from "../mirror-error";
@@ -63,6 +63,7 @@ async function examine(
   const { options, isFailback } = wanted;
   const names = topics.map(({ name }) => name);
   const preview: MirrorPreview = { sourceClusterId: source.clusterId, topics: [], groups: [], acls: 0, notes: [] };
+  const mayOpenTopics = options.copiesAcls && !deniesByDefault(local);
   /** A check that fails becomes a note of this level, so that the others are still reported. */
   const check = (what: string, level: MirrorNote["level"], run: () => Promise<MirrorNote[]>) =>
     run().catch((error: unknown): MirrorNote[] => {
@@ -101,7 +102,8 @@ async function examine(
       preview.groups = listed.groups;
       return listed.notes;
     }),
-    check("ACLs", "warning", async () => {
+    // Unknown ACLs may protect topics that every client could read here.
+    check(mayOpenTopics ? "ACLs, which --no-acls omits," : "ACLs", mayOpenTopics ? "problem" : "warning", async () => {
       const acls = options.copiesAcls ? await readSourceAcls(local, source, { topics: names, ...wanted }) : undefined;
       preview.acls = acls?.wanted?.length ?? 0;
       // Applications need their accounts even if no ACL is copied.

@@ -16,6 +16,7 @@ import {
 import { copiesServices, selectsTopic } from "@moldau/mirror";
 import { mirrorNote, mirrorNotes } from "@moldau/problems";
 import { asInfo, grantRemedy, infoAbout } from "../access/notes";
+import { protectionCheck } from "../access/protect-topics";
 import { deleteRetentionMs } from "../copy/missed-deletions";
 import { messageOf, MirrorError } from "../mirror-error";
 import { followingTopics, partitionsOf } from "../mirrored-partitions";
@@ -60,6 +61,7 @@ export class TopicFollower {
       conflicts: [] as string[],
       failures: [] as MirrorNote[],
       handovers: once(() => readHandovers(local, source)),
+      protection: once(() => protectionCheck(this.session)),
     };
     for (let from = 0; from < topics.length; from += CHANGES_AT_ONCE) {
       await Promise.all(topics.slice(from, from + CHANGES_AT_ONCE).map((topic) => this.#followOrNote(topic, outcome)));
@@ -94,7 +96,7 @@ export class TopicFollower {
 
   async #followOrNote(topic: SourceTopic, outcome: Outcome): Promise<void> {
     try {
-      if (!(await this.#followOne(topic, outcome.handovers))) outcome.conflicts.push(topic.name);
+      if (!(await this.#followOne(topic, outcome))) outcome.conflicts.push(topic.name);
     } catch (error) {
       const isOutdated = error instanceof MirrorError && error.code === KafkaError.INVALID_UPDATE_VERSION;
       if (isOutdated) throw error;
@@ -111,9 +113,11 @@ export class TopicFollower {
   }
 
   /** Creates or updates the copy of one topic. Returns false if a local topic of the same name prevents that. */
-  async #followOne(atSource: SourceTopic, handovers: Outcome["handovers"]): Promise<boolean> {
+  async #followOne(atSource: SourceTopic, { handovers, protection }: Outcome): Promise<boolean> {
     const { local, name, mirror } = this.session;
-    const topic = local.image.topicsByName.get(atSource.name);
+    const topicNow = () => local.image.topicsByName.get(atSource.name);
+    if (mirroredTopicOf(local.image, topicNow()?.id ?? "")?.mirror !== name) (await protection())(atSource.name);
+    const topic = topicNow();
     const mirrored = topic && mirroredTopicOf(local.image, topic.id);
     if (topic === undefined) await local.change(name, { kind: "add-topic", topic: atSource });
     else if (mirrored?.mirror === name) {
@@ -208,6 +212,7 @@ interface Outcome {
   readonly conflicts: string[];
   readonly failures: MirrorNote[];
   readonly handovers: () => Promise<ReadonlyMap<Uuid, MirrorHandover[]>>;
+  readonly protection: () => ReturnType<typeof protectionCheck>;
 }
 
 function once<T>(make: () => T): () => T {
