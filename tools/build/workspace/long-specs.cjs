@@ -8,11 +8,12 @@ exports.longSpecs = [
   "/apps/e2e/cluster/src/(idle-cluster|replica-comparison|rewound-groups|testkit-external|testkit-processes)\\.spec",
   "/apps/e2e/client/src/client-schedules\\.spec",
   "/apps/e2e/connect/src/(?!worker\\.spec)",
-  "/apps/e2e/mirror/src/(access|diverged-storage|groups|notes|one-writer|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
+  "/apps/e2e/mirror/src/(access|diverged-storage|groups|notes|one-writer|protected-topics|replaced-topics|restored-source|schemas|secrets|services|stale-coordinator|standby)\\.spec",
   "/apps/e2e/registry/src/tenants\\.spec",
   "/apps/e2e/rest/src/(?!rest-proxy\\.spec)",
   "/apps/e2e/security/src/(offer-life|schedule-access|tenant-life|topic-policies)\\.spec",
   "/apps/e2e/sql/src/(?!(queries|postgres)\\.spec)",
+  "/apps/e2e/stored-data/src/secrets\\.spec",
   "/apps/e2e/streams/src/(?!runtime\\.spec)",
   // They check the repository's own tools.
   "/tools/(build|generate|measure)/",

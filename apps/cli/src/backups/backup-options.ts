@@ -16,9 +16,10 @@ export interface SelectionFlags {
   topic?: string[];
   exclude?: string[];
   without?: Part[];
+  encryptionKeyFile?: string;
 }
 
-const PARTS: readonly Part[] = ["groups", "configs", "quotas", "acls"];
+const PARTS: readonly Part[] = ["groups", "configs", "quotas", "acls", "secrets"];
 const ADDRESSING_STYLES: readonly Addressing[] = ["auto", "path", "virtual"];
 const OPTION_NAMES = { endpoint: "--s3-endpoint", region: "--s3-region", addressing: "--s3-addressing" };
 const PROGRESS_LINE_MS = 10_000;
@@ -48,7 +49,8 @@ export function withSelection(command: Command): Command {
   return command
     .option("--topic <name>", "include only this topic; * is a wildcard; may be repeated", collect)
     .option("--exclude <name>", "exclude this topic; * is a wildcard; may be repeated", collect)
-    .option("--without <parts>", `omit any of ${PARTS.join(",")}`, parseParts);
+    .option("--without <parts>", `omit any of ${PARTS.join(",")}`, parseParts)
+    .option("--encryption-key-file <file>", "a file with the key for the secrets of connectors");
 }
 
 function parseParts(text: string, before: readonly Part[] = []): Part[] {
@@ -60,8 +62,10 @@ function parseParts(text: string, before: readonly Part[] = []): Part[] {
   return [...before, ...parts];
 }
 
-export function selectionOf({ topic, exclude, without }: SelectionFlags): Selection {
-  return { topics: topic, exclude, without };
+export async function selectionOf({ terminal }: Session, flags: SelectionFlags): Promise<Selection> {
+  const { topic, exclude, without, encryptionKeyFile } = flags;
+  const encryptionKey = encryptionKeyFile === undefined ? undefined : await terminal.readFile(encryptionKeyFile);
+  return { topics: topic, exclude, without, encryptionKey };
 }
 
 export async function storeOf({ terminal }: Session, location: string, flags: StoreFlags): Promise<ObjectStore> {

@@ -28,6 +28,7 @@ function create(parent: Command, session: Session): void {
       "after",
       examples([
         ["moldau backup create /mnt/backup --exclude 'logs-*'", "all other topics"],
+        ["moldau backup create /mnt/backup --encryption-key-file backup.key", "with the secrets of connectors"],
         ["moldau backup create s3://backups/prod --s3-region eu-west-1", "credentials from the environment"],
       ]),
     )
@@ -35,7 +36,11 @@ function create(parent: Command, session: Session): void {
       const store = await storeOf(session, location, flags);
       await session.connect();
       const { backUp } = await import("@moldau/backup");
-      const options = { client: await session.clientOptions(), full: flags.full, ...selectionOf(flags) };
+      const options = {
+        client: await session.clientOptions(),
+        full: flags.full,
+        ...(await selectionOf(session, flags)),
+      };
       const data = await watched(session, "backup", (watcher) => backUp(store, { ...options, ...watcher }));
       const copied = `copied ${plural(data.newRecords, "record")} (${bytes(data.newBytes)})`;
       await session.print({ data, text: () => `snapshot ${data.snapshot}: ${describeSnapshot(data)}; ${copied}` });

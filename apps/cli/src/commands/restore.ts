@@ -63,7 +63,7 @@ async function run(session: Session, location: string, flags: Flags): Promise<vo
     ignoreSchemaIds,
     dryRun,
     loadSql: () => import("@moldau/sql"),
-    ...selectionOf(flags),
+    ...(await selectionOf(session, flags)),
   };
   const data = await watched(session, "restore", (watcher) => restore(store, { ...options, ...watcher }));
   const done = dryRun ? "would restore" : "restored and verified";

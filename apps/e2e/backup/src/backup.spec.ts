@@ -476,17 +476,28 @@ step("protects a topic from defaults of the target that keep fewer records", asy
   });
 });
 
-step("warns of connector configurations in each snapshot that has them", async () => {
+step("saves the secrets of connectors only with a key, and names those that it omits", async () => {
   const topic = "worker-settings";
-  const { save } = await scene(topic, 0);
+  const { save, load } = await scene(topic, 0);
+  const config = (password: string) => JSON.stringify({ properties: { "connector.class": "Jdbc", password } });
   const onWarning = jest.fn();
   await source.producer.send({ topic, key: "connector-cable", value: '{"length":2}' });
+  await source.producer.send({ topic, key: "connector-gone", value: config("first") });
+  await source.producer.send({ topic, key: "connector-gone", value: null });
   await save({ onWarning });
-  await source.producer.send({ topic, key: "connector-db", value: '{"properties":{"connector.class":"Jdbc"}}' });
+  await source.producer.send({ topic, key: "connector-db", value: config("second") });
+  await save({ onWarning, without: ["secrets"] });
+  expect(onWarning).not.toHaveBeenCalledWith(expect.stringContaining("secrets"));
   await save({ onWarning });
-  await save({ onWarning });
-  const warnings = onWarning.mock.calls.filter(([text]) => String(text).includes(`${topic} are stored unencrypted`));
-  expect(warnings).toHaveLength(2);
+  expect(onWarning).toHaveBeenCalledWith(expect.stringContaining("after a restore: db (password); pass"));
+
+  const encryptionKey = "a key for this test only";
+  await expect(save({ encryptionKey: "short" })).rejects.toThrow("at least 16 characters");
+  await save({ encryptionKey });
+  await expect(load()).rejects.toThrow(`in ${topic} are encrypted; pass`);
+  await expect(load({ encryptionKey: "another key entirely" })).rejects.toThrow("with another key");
+  await load({ encryptionKey: `${encryptionKey}\n` });
+  expect(await contentOf(target, topic)).toEqual(await contentOf(source, topic));
 });
 
 step("restores the record and the incidents of a workload with its output", async () => {

@@ -2,15 +2,18 @@ import { BackupError } from "./backup-error";
 
 /**
  * The parts of a backup besides topics. `configs` covers cluster-wide broker, group and client metrics configurations,
- * and topic policies. `acls` covers the offers of topics and their aliases. Tenants are always included.
+ * and topic policies. `acls` covers the offers of topics and their aliases. `secrets` are those of connectors.
+ * Tenants are always included.
  */
-export type Part = "groups" | "configs" | "quotas" | "acls";
+export type Part = "groups" | "configs" | "quotas" | "acls" | "secrets";
 
 export interface Selection {
   /** Topic names, in which `*` matches any text. Default: all topics. */
   topics?: readonly string[];
   exclude?: readonly string[];
   without?: readonly Part[];
+  /** Encrypts the secrets of connectors. Without it, a backup omits them. */
+  encryptionKey?: string | undefined;
 }
 
 /** @throws BackupError if a wanted name matches nothing: a typing error must not pass for a backup */

@@ -28,3 +28,4 @@ export { acceptable, type DynamicLayers, IGNORE } from "./dynamic-layers";
 export { settingsAgainstStored, settingsForOtherRoles } from "./ineffective-settings";
 export { declaredListeners, type ListenerSecurity, listenerSecurity, type SecurityProtocol } from "./listener-security";
 export { type ShareGroupConfig, shareGroupConfigOf } from "./share-group-config";
+export { KEY_LENGTH_MIN } from "./definitions/restore-definitions";

@@ -50,5 +50,5 @@ export {
 } from "./restore/restored-cluster";
 export { reviewRestore } from "./restore/review";
 export { schemaOf } from "./restore/schema-ids";
-export { isConnectorConfig } from "./restore/service-topics";
+export { type RemovedSecrets, removeSecrets } from "./restore/connector-secrets";
 export { seenFromOutside } from "./pipeline/tenant-findings";

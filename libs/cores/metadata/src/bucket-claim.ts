@@ -62,3 +62,12 @@ export function overlayMismatch(
     ? "this cluster owns its bucket; use --read-only and moldau.remote.storage.overlay.url only for a restore on empty disks"
     : "this cluster is a read-only restore; set moldau.remote.storage.overlay.url on all of its brokers and controllers";
 }
+
+/** The key for the secrets of connectors in the bucket, in base64. Undefined until the active controller has chosen one. */
+export function secretsKeyOf(image: Pick<MetadataImage, "configs">): string | undefined {
+  return storedDocuments.secretsKey.key.read(image);
+}
+
+export function secretsKeyRecord(key: string): MetadataRecord {
+  return storedDocuments.secretsKey.key.record(key);
+}

@@ -12,7 +12,9 @@
  * cannot do. A cluster on older disks is held, because its metadata would replace newer ones, and its brokers would
  * delete the topics that it does not know.
  */
+import { randomBytes } from "node:crypto";
 import { assert, type Clock, type Random, randomUuid } from "@moldau/base";
+import { KEY_BYTES } from "@moldau/config";
 import {
   type BucketClaim,
   bucketClaimOf,
@@ -26,6 +28,8 @@ import {
   overlayMismatch,
   outdatedAtOf,
   outdatedAtRecord,
+  secretsKeyOf,
+  secretsKeyRecord,
 } from "@moldau/metadata";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { BucketError } from "@moldau/restore";
@@ -147,7 +151,9 @@ export class BucketKeeper {
         await controller.bootstrap();
         const claim = bucketClaimOf(controller.image()) ?? (await this.claim(claimId, signal));
         signal.throwIfAborted();
-        await controller.write([bucketTermRecord(controller.image(), randomUuid(random))]);
+        const image = controller.image();
+        const key = secretsKeyOf(image) ? [] : [secretsKeyRecord(randomBytes(KEY_BYTES).toString("base64"))];
+        await controller.write([bucketTermRecord(image, randomUuid(random)), ...key]);
         signal.throwIfAborted();
         return this.startUploads(claim, signal);
       } catch (error) {

@@ -2,6 +2,7 @@ export { BucketKeeper } from "./bucket-keeper";
 export { checkAccess, openBucket, requireOwner } from "./open-bucket";
 export { lastRestoreIn, lastRestoreOf, previewOf, withBucket } from "./read-bucket";
 export { reportText, type RestoreReport } from "./restore/report";
+export { sealBatches, unsealBatches } from "./sealed-batches";
 export { bucketSettingsOf } from "./settings";
 export { checkBucket } from "./repair/check-bucket";
 export { checkReportText } from "./repair/check-report";

@@ -19,4 +19,4 @@ export { mountedConfigFile, mountedJaasFile } from "./sources/mounted-files";
 export { readConfigFile } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { resourceProblem, validateClientMetricsConfig } from "./resource-problem";
-export { seal, type Sealed, unseal } from "./sealing";
+export { decrypt, deriveKey, encrypt, KEY_BYTES, SALT_BYTES, seal, type Sealed, unseal } from "./sealing";

@@ -1,7 +1,6 @@
 export {
   ALWAYS,
   type Findings,
-  isConnectorConfig,
   listed,
   NEVER,
   noteOf,
@@ -17,3 +16,4 @@ export {
   type Workload,
 } from "@moldau/health";
 export { type LoadSql, type RestoredCluster, reviewWorkloads, textRecordOf } from "./review";
+export { secretsOfRecord } from "./record-secrets";

@@ -10,6 +10,16 @@ export const ConnectConfigKey = {
   logger: "logger-cluster-",
 } as const;
 
+/** Whether the config topic has records with such a key. Only Kafka's workers write `session-key`. */
+export function isConnectConfigKey(key: string): boolean {
+  return key === "session-key" || Object.values(ConnectConfigKey).some((prefix) => key.startsWith(prefix));
+}
+
+/** The field of a connector's or a task's record that lists the keys with passwords, which only its plug-ins know. */
+export const SECRET_KEYS_FIELD = "moldau.secret.keys";
+/** Stands for a secret that a bucket or a backup has not brought back. */
+export const MISSING_SECRET = "[missing-secret]";
+
 type ConfigRecord = Record<"key" | "value", string>;
 
 /** Workers from before KIP-875 read only `state`. */

@@ -23,7 +23,10 @@ export interface SavedPartition {
   startOffset?: number;
   /** The files are in offset order. */
   files: RecordFile[];
-  /** Whether it has had the configuration of a connector, which can contain passwords. */
+  /**
+   * Whether it has had configurations of connectors with secrets. The next backup does not use its files, because they may have
+   * another key, or be of an earlier release that stored the secrets in clear.
+   */
   hasConnectors?: true;
 }
 
@@ -68,6 +71,14 @@ export interface Settings {
   offers?: SavedOffers | undefined;
 }
 
+/** Both fields are in base64. */
+export interface Encryption {
+  /** The salt with which scrypt derives the key. */
+  salt: string;
+  /** An encrypted empty text, which shows whether a key is right. */
+  check: string;
+}
+
 /** How far a backup has come. */
 export interface Checkpoint {
   number: number;
@@ -87,6 +98,8 @@ export interface Snapshot extends Checkpoint, Settings {
   activity?: Activity;
   /** Absent in older backups, and in those of Apache Kafka. */
   workloads?: WorkloadRecord[] | undefined;
+  /** Absent unless the secrets of connectors were saved with a key. */
+  encryption?: Encryption | undefined;
 }
 
 /** What changed while the backup fixed its end offsets. All other topics and streams applications are of one moment. */

@@ -24,7 +24,7 @@ export async function checkSchemaIds(
   planned: PlannedRestore,
   options: RestoreOptions,
 ): Promise<void> {
-  const { snapshot, plan, stored, liveTopics } = planned;
+  const { snapshot, plan, liveTopics } = planned;
   const savedTopic = snapshot.topics.find(({ name }) => name === SCHEMAS.topic);
   if (
     !savedTopic ||
@@ -45,7 +45,7 @@ export async function checkSchemaIds(
     (await clients.admin.describeCluster()).clusterId === snapshot.clusterId
   )
     return;
-  const saved = await schemasIn(textRecordsOf(stored, savedTopic, options));
+  const saved = await schemasIn(textRecordsOf(planned, savedTopic, options));
   const live = await schemasIn(liveRecords(clients, options));
   const differing = new Set(
     [...saved].filter(([key, { text }]) => live.get(key)?.text !== text).map(([, { id }]) => id),

@@ -3,6 +3,7 @@
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import { BackupError } from "../backup-error";
 import { readRecordFile, type SavedRecord } from "../format/record-files";
+import type { Unseal } from "../format/secrets";
 import type { RecordFile } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { nameOf, offsetOf, type PartitionReader } from "../partition-reader";
@@ -14,6 +15,7 @@ export interface Restoring {
   writer: RecordWriter;
   reader: PartitionReader;
   stored: StoredFiles;
+  unseal: Unseal;
   advance: (records: number) => void;
 }
 
@@ -33,7 +35,7 @@ const UNVERIFIED_BATCHES_MAX = 6;
  * are compared before any are added.
  */
 export async function restorePartition(
-  { admin, writer, reader, stored, advance }: Restoring,
+  { admin, writer, reader, stored, unseal, advance }: Restoring,
   { at, files, isTiered, positions }: PartitionToRestore,
   signal: AbortSignal,
 ): Promise<void> {
@@ -62,8 +64,9 @@ export async function restorePartition(
   let nextOffset = 0;
   for (const file of files) {
     // One batch at a time: a later one that passed a failed one would leave a hole that no second attempt can fill.
-    for await (const records of readRecordFile(stored, file, { signal })) {
+    for await (const saved of readRecordFile(stored, file, { signal })) {
       signal.throwIfAborted();
+      const records = saved.map(unseal);
       const presentCount = Math.max(0, existingEnd - nextOffset);
       if (presentCount > 0) unverified.push(records.slice(0, presentCount));
       if (presentCount < records.length) {

@@ -11,6 +11,7 @@ import { type Findings, noteOf } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
 import { AS_RESTORE, OWN_SOURCE, valuesOf } from "../configs";
 import { readSnapshot } from "../format/documents";
+import { createUnseal } from "../format/secrets";
 import {
   filesOf,
   recordsIn,
@@ -71,6 +72,8 @@ export async function restore(
   const snapshot = await readSnapshot(store, options.snapshot, options);
   const wanted = planRestore(snapshot, options);
   const stored = await StoredFiles.list(store, options);
+  const skipsSecrets = options.without?.includes("secrets") ?? false;
+  const unseal = await createUnseal(wanted, { encryptionKey: options.encryptionKey, skipsSecrets });
   const { client } = options;
   const admin = createAdmin(client);
   const writer = new RecordWriter(admin, options);
@@ -84,7 +87,7 @@ export async function restore(
       options,
     );
     const tenants = await checkTenants(admin, plan.tenants ?? [], options);
-    const planned = { snapshot, plan, stored, liveTopics };
+    const planned = { snapshot, plan, stored, unseal, liveTopics };
     await checkSchemaIds({ admin, reader }, planned, options);
     // The review finds workloads that cannot simply continue. `appends` and `workloadMarkers` are the records and empty topics that it
     // wants written for them.
@@ -130,7 +133,7 @@ export async function restore(
       );
       await forEachAbortable(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
-      await writeRecordsAndOffsets({ admin, writer, reader, stored, advance }, plan, options);
+      await writeRecordsAndOffsets({ admin, writer, reader, stored, unseal, advance }, plan, options);
       await writer.producer().send({ ...marker, value: "all records are verified" });
     }
     // The services reject their topics until those are compacted, so no connector or query can start before this.

@@ -28,7 +28,7 @@ it.each([
         },
       ],
     } as unknown as Snapshot;
-    const planned = { snapshot, plan: snapshot, stored: {} as StoredFiles, liveTopics: [] };
+    const planned = { snapshot, plan: snapshot, stored: {} as StoredFiles, unseal: jest.fn(), liveTopics: [] };
     const { workloads } = await reviewSnapshot(planned, {} as RestoreOptions);
     expect(workloads.map((each) => each.problem)).toEqual([problem]);
   },

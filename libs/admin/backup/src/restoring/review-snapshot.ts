@@ -15,6 +15,7 @@ import {
   textRecordOf,
 } from "@moldau/workloads";
 import { readRecordFile } from "../format/record-files";
+import type { Unseal } from "../format/secrets";
 import { filesOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import type { RestoreOptions } from "./plan";
@@ -26,22 +27,23 @@ export interface PlannedRestore {
   readonly snapshot: Snapshot;
   readonly plan: Snapshot;
   readonly stored: StoredFiles;
+  readonly unseal: Unseal;
   /** The topics that the target has besides those of the plan. */
   readonly liveTopics: readonly string[];
 }
 
 export async function* textRecordsOf(
-  stored: StoredFiles,
+  { stored, unseal }: Pick<PlannedRestore, "stored" | "unseal">,
   topic: SavedTopic,
   options: RestoreOptions,
 ): AsyncGenerator<TextRecord> {
   for (const file of filesOf([topic])) {
-    for await (const records of readRecordFile(stored, file, options)) yield* records.map(textRecordOf);
+    for await (const records of readRecordFile(stored, file, options)) yield* records.map(unseal).map(textRecordOf);
   }
 }
 
 export async function reviewSnapshot(
-  { snapshot, plan, stored, liveTopics }: PlannedRestore,
+  { snapshot, plan, stored, unseal, liveTopics }: PlannedRestore,
   options: RestoreOptions,
 ): Promise<Findings> {
   // No workload uses the topics and groups of a restore with a prefix.
@@ -94,7 +96,7 @@ export async function reviewSnapshot(
     {
       topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
       groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
-      read: (name) => textRecordsOf(stored, planned.get(name)!, options),
+      read: (name) => textRecordsOf({ stored, unseal }, planned.get(name)!, options),
       records: snapshot.workloads ?? [],
     },
     options.loadSql,

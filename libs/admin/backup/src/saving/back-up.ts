@@ -9,6 +9,7 @@ import {
   withoutAddingReplicas,
 } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
+import { printable } from "@moldau/workloads";
 import { BackupError, some } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
 import {
@@ -20,6 +21,7 @@ import {
   writeCheckpoint,
 } from "../format/documents";
 import { snapshotOfPath } from "../format/record-files";
+import { createSealer } from "../format/secrets";
 import {
   type Checkpoint,
   groupsOf,
@@ -73,6 +75,9 @@ async function addSnapshot(
   store: ObjectStore,
   options: BackupOptions,
 ): Promise<(SnapshotSummary & Copied) | undefined> {
+  const skipsSecrets = options.without?.includes("secrets") ?? false;
+  const sealer = await createSealer(skipsSecrets ? undefined : options.encryptionKey);
+  const secretKeys: Saving["secretKeys"] = new Map();
   const { clusterId } = await admin.describeCluster();
   const newest = (await snapshotNumbers(store, options)).at(-1);
   const earlier =
@@ -101,14 +106,19 @@ async function addSnapshot(
   const partitions = [...(await planWhere({ holdsSchemas: false })), ...(await planWhere({ holdsSchemas: true }))];
   // The activity lists the topics and groups that have changed since they were read, for which the snapshot is not exact.
   const activity = await findActivity(admin, { groups: settings.groups, partitions }, options);
-  const copied = await copyRecords(admin, store, { checkpoint, partitions }, options);
+  const copied = await copyRecords(admin, store, { checkpoint, partitions, sealer, secretKeys }, options);
 
   const kept = await stillThere(admin, topics);
   const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
   if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
-  for (const { name } of [...kept].filter((topic) => topic.partitions.some((saved) => saved.hasConnectors))) {
+  const omitted = [...kept].flatMap(({ name }) =>
+    [...(secretKeys.get(name) ?? [])].flatMap(([connector, keys]) =>
+      keys.length > 0 ? printable(`${connector} (${keys.join(", ")})`) : [],
+    ),
+  );
+  if (omitted.length > 0 && !sealer.encryption && !skipsSecrets) {
     options.onWarning?.(
-      `the connector configurations in ${name} are stored unencrypted, with any passwords in them; restrict access to the backup, use config providers, or add --exclude ${name}`,
+      `the secrets of these connectors are left out, and must be supplied again after a restore: ${some(omitted)}; pass --encryption-key-file to save them, or --without secrets`,
     );
   }
   const groups = groupsOf(settings.groups, [...kept]);
@@ -124,6 +134,7 @@ async function addSnapshot(
     shareGroups,
     activity,
     workloads,
+    encryption: sealer.encryption,
   };
   if (!(await createSnapshot(store, snapshot, options))) return undefined;
   await store.delete(CHECKPOINT_PATH, { signal: options.signal });
@@ -165,7 +176,7 @@ async function planTopics(
       configs: valuesOf(ownEntries("topic", entries)),
       partitions: partitions.map((_, index) => {
         const saved = before.get(identityOf(topic))?.partitions[index];
-        const isWhole = saved?.files.every(isUsable);
+        const isWhole = !saved?.hasConnectors && saved?.files.every(isUsable);
         return saved && isWhole && nowMs - saved.sinceMs < ageMsMax ? saved : { sinceMs: nowMs, files: [] };
       }),
     });
@@ -203,7 +214,11 @@ async function planPartitions(
 async function copyRecords(
   admin: Admin,
   store: ObjectStore,
-  { checkpoint, partitions }: { checkpoint: Checkpoint; partitions: readonly PlannedPartition[] },
+  {
+    checkpoint,
+    partitions,
+    ...secrets
+  }: Pick<Saving, "sealer" | "secretKeys"> & { checkpoint: Checkpoint; partitions: readonly PlannedPartition[] },
   options: BackupOptions,
 ): Promise<Copied> {
   const advance = progressOf(
@@ -226,6 +241,7 @@ async function copyRecords(
     admin,
     store,
     reader: new PartitionReader(options.client),
+    ...secrets,
     snapshot: checkpoint.number,
     fileBytes: options.fileBytes ?? FILE_BYTES,
     async onFile(file) {

@@ -2,8 +2,8 @@ import { hasCode, KafkaError } from "@moldau/base";
 import { ConnectConfigKey } from "@moldau/extensions";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
-import { isConnectorConfig, textRecordOf } from "@moldau/workloads";
-import { recordSha256, writeRecordFiles } from "../format/record-files";
+import { recordSha256, type SavedRecord, writeRecordFiles } from "../format/record-files";
+import type { Sealer } from "../format/secrets";
 import type { RecordFile, SavedPartition } from "../format/snapshot";
 import { offsetOf, type PartitionReader } from "../partition-reader";
 
@@ -13,6 +13,9 @@ export interface Saving {
   store: ObjectStore;
   snapshot: number;
   fileBytes: number;
+  sealer: Sealer;
+  /** Receives the keys with secrets in the last record of each connector, by topic, and then by name. */
+  secretKeys: Map<string, Map<string, readonly string[]>>;
   /** Called when a new file is durable. */
   onFile(file: RecordFile): Promise<void>;
 }
@@ -28,7 +31,6 @@ export interface PartitionToSave {
 }
 
 const ATTEMPTS_MAX = 5;
-const CONNECTOR_KEY = Buffer.from(ConnectConfigKey.connector);
 
 /**
  * Copies the records of a partition that the files of earlier backups lack. It begins again if retention deletes records before
@@ -46,14 +48,18 @@ export async function savePartition(saving: Saving, partition: PartitionToSave, 
 
 async function save(saving: Saving, { at, endOffset, saved }: PartitionToSave, signal: AbortSignal): Promise<void> {
   const { admin, reader, store, snapshot, fileBytes } = saving;
-  async function* read(range: { from: number; to: number }) {
-    for await (const records of reader.read(at, range, signal)) {
-      // Connector configurations may contain passwords, so the backup notes them for a warning. Only likely records are
-      // decoded.
-      const candidates = records.filter(({ key }) => key && CONNECTOR_KEY.every((byte, i) => key[i] === byte));
-      if (candidates.map(textRecordOf).some(isConnectorConfig)) saved.hasConnectors = true;
-      yield records;
+  function withoutSecrets(record: SavedRecord): SavedRecord {
+    const sealed = saving.sealer.seal(record);
+    if (sealed) saved.hasConnectors = true;
+    const key = saved.hasConnectors ? Buffer.from(record.key ?? []).toString() : "";
+    if (key.startsWith(ConnectConfigKey.connector)) {
+      const connectors = saving.secretKeys.get(at.topic) ?? new Map<string, readonly string[]>();
+      saving.secretKeys.set(at.topic, connectors.set(key.slice(ConnectConfigKey.connector.length), sealed?.keys ?? []));
     }
+    return sealed?.record ?? record;
+  }
+  async function* read(range: { from: number; to: number }) {
+    for await (const records of reader.read(at, range, signal)) yield records.map(withoutSecrets);
   }
   const copy = (from: number, to: number) =>
     writeRecordFiles(store, read({ from, to }), { snapshot, at, fileBytes, signal });

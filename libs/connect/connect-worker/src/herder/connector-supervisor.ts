@@ -75,13 +75,14 @@ export class ConnectorSupervisor {
     if (isIdle || connector.targetState === "STOPPED") this.generated = undefined;
     else await this.generate(connector);
     const tasks = this.generated?.tasks ?? [];
+    const secretKeys = await Promise.all(tasks.map((task) => this.services.runtime.secretKeys(task)));
 
     await this.leadership.change(this.name, async (write) => {
       // Another run follows each change of the connector.
       if (this.isClosed || this.connector !== connector) return;
       if (!isDeepStrictEqual(tasks, connector.tasks)) {
         this.services.log("info", `the connector ${this.name} has new task configurations: tasks=${tasks.length}`);
-        return write(taskRecords(this.name, tasks, connector.tasks.length));
+        return write(taskRecords(this.name, tasks, connector.tasks.length, secretKeys));
       }
       if (connector.needsFencing && this.services.runtime.isExactlyOnce && plugin?.kind === "source") {
         await this.fence(connector);
@@ -95,13 +96,14 @@ export class ConnectorSupervisor {
   }
 
   /** Reading the record back triggers another `reconcile`. */
-  private storeConversion(
+  private async storeConversion(
     connector: StoredConnector,
     { config, release }: Pick<StoredConnector, "config" | "release">,
   ): Promise<void> {
+    const secretKeys = await this.services.runtime.secretKeys(config);
     return this.leadership.change(this.name, async (write) => {
       if (this.isClosed || this.connector !== connector) return;
-      await write([connectorRecord(this.name, config, release)]);
+      await write([connectorRecord(this.name, config, release, secretKeys)]);
       const changes = [
         ...Object.keys(config).flatMap((key) => (key in connector.config ? [] : `added ${key}=${config[key]}`)),
         ...Object.keys(connector.config).flatMap((key) => (key in config ? [] : `removed ${key}`)),

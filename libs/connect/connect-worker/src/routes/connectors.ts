@@ -128,13 +128,14 @@ async function store(call: Call, write: WriteConfigs, given: Properties, initial
   rejectErrors(errors);
   for (const warning of warnings) herder.log("warn", `connector ${name}: ${warning}`);
 
+  const secretKeys = await herder.runtime.secretKeys(submitted.config);
   const before = connectors.get(name);
   if (isDeepStrictEqual(before?.config, submitted.config)) {
     herder.restartConnector(name);
   } else {
     // The state comes first, so that a connector that is created as stopped never starts (KIP-980).
     const state = before === undefined ? [targetStateRecord(name, initialState ?? "STARTED")] : [];
-    await write([...state, connectorRecord(name, submitted.config, submitted.release)]);
+    await write([...state, connectorRecord(name, submitted.config, submitted.release, secretKeys)]);
     herder.log("info", `${before === undefined ? "created" : "changed"} the connector ${name}`);
   }
   const info = await infoView(herder, connectors.get(name)!);

@@ -5,6 +5,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { decodeFile, embeddedSecrets, PROVIDER_REFERENCE, type ProviderSources, provideSettings } from "@moldau/base";
 import type { ConfigProblem, Properties } from "@moldau/connect";
 import type { ResolvedConfig } from "@moldau/connect-tasks";
+import { MISSING_SECRET } from "@moldau/extensions";
 import { ownLoginOf } from "./connector-credentials";
 
 export interface ResolveOptions {
@@ -29,7 +30,10 @@ export function resolveConfig(
   given: Properties,
   options: ResolveOptions,
 ): { config: ResolvedConfig; problems: ConfigProblem[] } {
-  const problems: ConfigProblem[] = [];
+  // The placeholder must not be tried as a password, which could lock the account.
+  const problems: ConfigProblem[] = Object.keys(given)
+    .filter((key) => given[key]!.includes(MISSING_SECRET))
+    .map((key) => ({ key, message: `${key}: its secret was not restored. Send the configuration with it again.` }));
   const secrets = new Set<string>();
   const resolveValue = (key: string, value: string): string =>
     value.replace(PROVIDER_REFERENCE, (reference) => {

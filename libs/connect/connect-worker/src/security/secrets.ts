@@ -1,6 +1,7 @@
 // Hides the secrets of a configuration in responses, and restores them when such a configuration comes back.
 import { isProviderReference, replaceSecrets } from "@moldau/base";
 import type { Properties } from "@moldau/connect";
+import { MISSING_SECRET } from "@moldau/extensions";
 
 /** The text with which Kafka prints a password. */
 export const HIDDEN = "[hidden]";
@@ -9,10 +10,14 @@ export const HIDDEN = "[hidden]";
 const DESTINATION =
   /(?:^|[._])(?:host(?:name)?s?|port|ur[il]s?|endpoint|servers|address(?:es)?|proxy|credentials\.source|region|ssl\w*|tls|security|mechanism|class|converter$)(?:$|[._])/i;
 
-/** Hides a secret value entirely, and any other value only in its secret parts. A reference to a config provider is no secret. */
+/**
+ * Hides a secret value entirely, and any other value only in its secret parts. A reference to a config provider is no secret, and
+ * a secret that a restore lacks is shown as missing.
+ */
 export function maskValue(value: string, isSecret: boolean, key = ""): string {
   if (isProviderReference(value)) return value;
-  return isSecret ? HIDDEN : replaceSecrets({ key, value }, () => HIDDEN);
+  const mask = (secret: string) => (secret === MISSING_SECRET ? secret : HIDDEN);
+  return isSecret ? mask(value) : replaceSecrets({ key, value }, mask);
 }
 
 export function maskConfig(config: Properties, secretKeys: ReadonlySet<string>): Properties {

@@ -1,5 +1,10 @@
 // The records of the config topic. Source: KafkaConfigBackingStore.
-import { ConnectConfigKey as ConfigKey, targetStateRecord, taskCommitRecord } from "@moldau/extensions";
+import {
+  ConnectConfigKey as ConfigKey,
+  SECRET_KEYS_FIELD,
+  targetStateRecord,
+  taskCommitRecord,
+} from "@moldau/extensions";
 import type { Properties } from "@moldau/connect";
 import type { StoredRecord } from "@moldau/services-kit";
 import { taskIdOf } from "./task-id";
@@ -18,13 +23,31 @@ export { ConfigKey, targetStateRecord };
 const record = (key: string, value: object): StoredRecord => ({ key, value: JSON.stringify(value) });
 const tombstone = (key: string): StoredRecord => ({ key, value: null });
 
-export function connectorRecord(name: string, properties: Properties, release?: string): StoredRecord {
-  return record(ConfigKey.connector + name, { properties, "moldau.release": release });
+/** Buckets and backups remove the values of these keys, in addition to those that look like secrets. */
+type SecretKeys = ReadonlySet<string>;
+
+const secretsField = (keys: SecretKeys | undefined) => (keys?.size ? { [SECRET_KEYS_FIELD]: [...keys] } : {});
+
+export function connectorRecord(
+  name: string,
+  properties: Properties,
+  release?: string,
+  secretKeys?: SecretKeys,
+): StoredRecord {
+  return record(ConfigKey.connector + name, { properties, "moldau.release": release, ...secretsField(secretKeys) });
 }
 
-export function taskRecords(name: string, tasks: readonly Properties[], previousCount: number): StoredRecord[] {
+/** `secretKeys` has an entry for each task. */
+export function taskRecords(
+  name: string,
+  tasks: readonly Properties[],
+  previousCount: number,
+  secretKeys: readonly SecretKeys[] = [],
+): StoredRecord[] {
   return [
-    ...tasks.map((properties, task) => record(ConfigKey.task + taskIdOf(name, task), { properties })),
+    ...tasks.map((properties, task) =>
+      record(ConfigKey.task + taskIdOf(name, task), { properties, ...secretsField(secretKeys[task]) }),
+    ),
     taskCommitRecord(name, tasks.length),
     ...taskTombstones(name, tasks.length, previousCount),
   ];

@@ -1,6 +1,6 @@
 import { type KeyDeclarations, splitList } from "./definition";
 
-const KEY_LENGTH_MIN = 16;
+export const KEY_LENGTH_MIN = 16;
 
 /** Validates the length of a secret. The message omits the value. */
 export function longEnough(value: string): string | undefined {
@@ -21,7 +21,7 @@ export const restoreRows = {
   "moldau.remote.storage.encryption.key": {
     type: "password",
     documentation:
-      "Encrypts users, delegation tokens and secret broker settings in the bucket. Without it they are not uploaded. " +
+      "Encrypts users, delegation tokens, secret broker settings and the secrets of connectors and mirrors in the bucket. Without it a restore lacks them. " +
       "A restore needs the same key, so keep a copy outside the cluster.",
     importance: "high",
     check: longEnough,

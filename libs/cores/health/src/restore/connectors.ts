@@ -9,6 +9,7 @@ import {
   isCapture,
   isViewCopy,
   isRunBy,
+  MISSING_SECRET,
   targetStateRecord,
   taskCommitRecord,
   type WorkloadRecord,
@@ -69,7 +70,15 @@ export function* reviewConnectors(
         );
       const resume = `moldau connect resume ${shellWord(name)}`;
       const isStopped = !cluster.isTakeover || damage.problem !== undefined;
-      findings.workloads.push({ kind: "connector", name, isStopped, ...damage, ...(isStopped && { resume }) });
+      const missingSecrets = [...config].flatMap(([key, value]) => (value.includes(MISSING_SECRET) ? key : []));
+      findings.workloads.push({
+        kind: "connector",
+        name,
+        isStopped,
+        ...damage,
+        ...(isStopped && { resume }),
+        ...(missingSecrets.length > 0 && { missingSecrets }),
+      });
       if (isStopped) stopped.push(name);
     }
     if (stopped.length > 0) findings.appends.set(topic, stopped.flatMap(stopRecords));

@@ -11,6 +11,8 @@ export interface Workload {
   readonly repair?: string | undefined;
   /** After a takeover, it finds and repairs the differences by itself. */
   readonly isSelfRepairing?: boolean | undefined;
+  /** The keys of a connector whose secrets were not restored. */
+  readonly missingSecrets?: readonly string[] | undefined;
   /** The command that lets it continue. */
   readonly resume?: string | undefined;
 }
@@ -31,7 +33,14 @@ export interface Findings {
   readonly markers: string[];
 }
 
-export function noteOf({ kind, name, isStopped, isSelfRepairing, problem, repair, resume }: Workload): string {
+export function noteOf(workload: Workload): string {
+  const { missingSecrets } = workload;
+  if (missingSecrets === undefined) return stateNoteOf(workload);
+  const remedy = "Supply them first, with `moldau connect create FILE --replace` or `moldau apply`.";
+  return `${stateNoteOf(workload)} It lacks the secrets in ${printable(missingSecrets.join(", "))}. ${remedy}`;
+}
+
+function stateNoteOf({ kind, name, isStopped, isSelfRepairing, problem, repair, resume }: Workload): string {
   const subject = `The ${kind} ${name}`;
   const state = kind === "query" ? "paused" : "stopped";
   if (isSelfRepairing)

@@ -1,4 +1,4 @@
-import { ConnectConfigKey, hasStateTopicName } from "@moldau/extensions";
+import { ConnectConfigKey, hasStateTopicName, isConnectConfigKey } from "@moldau/extensions";
 import { type Reading, scan } from "./reading";
 import { fieldsOf, type RestoredContents, type RestoredTopic, type TextRecord } from "./restored-cluster";
 
@@ -44,14 +44,13 @@ function* guessContents(topic: RestoredTopic): Reading<keyof ServiceTopics | und
     kind = kindOfRecord(record);
     // The records that deleted connectors leave do not identify the topic, but there may be many, so they do not count towards
     // the limit.
-    const isOfConnect = Object.values(ConnectConfigKey).some((prefix) => record.key.startsWith(prefix));
-    return kind || (!isOfConnect && ++count === RECORDS_MAX) ? "stop" : undefined;
+    return kind || (!isConnectConfigKey(record.key) && ++count === RECORDS_MAX) ? "stop" : undefined;
   });
   // The topics of schemas and of connector configurations always have one partition.
   return partitions === 1 || kind === "offsets" || kind === "statuses" ? kind : undefined;
 }
 
-export function isConnectorConfig({ key, value }: TextRecord): boolean {
+function isConnectorConfig({ key, value }: TextRecord): boolean {
   return key.startsWith(ConnectConfigKey.connector) && "connector.class" in Object(fieldsOf(value).properties);
 }
 

@@ -99,6 +99,11 @@ export const storedDocuments = {
 
   /** The mirrors, by name. */
   mirrors: resource(MIRROR, "mirrors", { mirror: short("*", json<Mirror>()) }),
+  /**
+   * The key with which brokers encrypt the secrets of connectors in the bucket. Its name is like those of the next row, and no
+   * mirror can have it, so that release 0.7 treats it as a credential too.
+   */
+  secretsKey: resource({ ...MIRROR, readers: "nodes" }, "source:/secrets", { key: short("key", text) }),
   /** The source of each mirror. */
   mirrorSource: resource({ ...MIRROR, readers: "nodes", inBucket: "source" }, "source:*", {
     source: long("part", json<StoredMirrorSource>(), ONE_ENTRY),

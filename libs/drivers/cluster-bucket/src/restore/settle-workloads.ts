@@ -13,6 +13,7 @@ import {
 } from "@moldau/restore";
 import type { ProgressReport } from "@moldau/tiering";
 import { type Findings, type LoadSql, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
+import { unsealBatches } from "../sealed-batches";
 import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
 import { committedRecords } from "./committed-records";
 import { StoredPartition } from "./stored-partition";
@@ -41,11 +42,15 @@ export async function settleWorkloads(
   }
 
   async function* read(name: string): AsyncGenerator<TextRecord> {
+    const topicId = image.topicsByName.get(name)!.id;
+    async function* unsealed(stored: StoredPartition) {
+      for await (const chunk of stored.chunks()) yield unsealBatches(chunk, { image, topicId });
+    }
     try {
-      for (const { report, found } of former.byTopic.get(image.topicsByName.get(name)!.id)!) {
+      for (const { report, found } of former.byTopic.get(topicId)!) {
         const log = found.hasRecords && (await open(name, report.partition));
         if (!log) continue;
-        for await (const records of committedRecords(log.stored.chunks(), log.markers.batches))
+        for await (const records of committedRecords(unsealed(log.stored), log.markers.batches))
           yield* records.map(textRecordOf);
       }
     } catch (error) {

@@ -13,6 +13,7 @@ import {
   readMetadataRecord,
   recordPolicyOf,
   recordsOf,
+  secretsKeyOf,
   unpackEntry,
   writeMetadataRecord,
 } from "@moldau/metadata";
@@ -98,13 +99,15 @@ async function encodeState({
   }
   const records = packEntry(plain);
   const isSealed = encryptionKey !== undefined && secret.length > 0;
+  // The loss of the secrets key matters only to connectors, and a restore names those itself.
+  const credentialCount = secret.length - (secretsKeyOf(image) ? 1 : 0);
   const document: StateDocument = {
     uploader: { id: claim.id, term: bucketTermOf(image), uploadedMs: nowMs },
-    credentialCount: secret.length,
+    credentialCount,
     ...(isSealed && { credentials: await seal(packEntry(secret), encryptionKey, records) }),
     records: Buffer.from(records.buffer).toString("base64"),
   };
-  return { bytes: encodeDocument(document), omittedCredentials: isSealed ? 0 : secret.length };
+  return { bytes: encodeDocument(document), omittedCredentials: isSealed ? 0 : credentialCount };
 }
 
 function sha256Of(bytes: Buffer): string {

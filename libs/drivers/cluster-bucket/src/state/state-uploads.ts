@@ -161,7 +161,7 @@ export class StateUploads {
     this.hasWarned = true;
     this.options.log.warn(
       `${ENCRYPTION_KEY} is not set, so users, delegation tokens, secret broker settings and the sources of mirrors are not uploaded, ` +
-        "and a restore from the bucket would lack them",
+        "and a restore from the bucket would lack them and the secrets of connectors",
     );
   }
 }

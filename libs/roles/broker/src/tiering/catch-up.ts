@@ -118,7 +118,7 @@ async function appendTail(
   place: { manifest: Manifest; before: SegmentIndex | undefined },
 ): Promise<SegmentIndex | undefined> {
   const { hosted, objects, shared } = led;
-  const { readTail, readTailChunk } = await repairCode();
+  const { readTail, readTailChunk, unsealBatches } = await repairCode();
   const tail = await readTail(reader, { name: "", nowMs: shared.context.clock.nowMs(), ...place });
   if (tail?.ok === false)
     shared.report(await objects.damaged(tail), { doing: "continue from remote storage", partition: hosted.name });
@@ -131,7 +131,8 @@ async function appendTail(
     const read = await readTailChunk(reader, tail.value, chunk);
     if (!read.ok) throw await objects.damaged({ key: tail.key, defect: read.defect });
     const { position } = [...batchesOf(read.value)].find(({ header }) => lastOffset(header) >= logEndOffset)!;
-    await inStep(led, () => append(led, read.value.subarray(position)));
+    const batches = unsealBatches(read.value.subarray(position), sealingPlaceOf(led));
+    await inStep(led, () => append(led, batches));
   }
   await inStep(led, () => Promise.resolve(commitAll(hosted)));
   return tail.value.index;
@@ -140,12 +141,13 @@ async function appendTail(
 async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void> {
   const { hosted, objects, shared } = led;
   const { disk } = shared.context;
+  const { unsealBatches } = await repairCode();
   hosted.mayBePartial = true;
   await beginDownload(disk, hosted.log);
   let hasBegun = false;
   for await (const { name } of objects.segmentsOf(manifest)) {
     for (const chunk of (await objects.index(name)).chunks) {
-      const bytes = await shared.downloads.run(() => objects.chunk(name, chunk));
+      const bytes = unsealBatches(await shared.downloads.run(() => objects.chunk(name, chunk)), sealingPlaceOf(led));
       // The log start offset may lie within the first batch.
       const startOffset = Math.min(readBatchHeader(bytes, 0).baseOffset, manifest.logStartOffset);
       if (!hasBegun) await inStep(led, () => hosted.restartAt(startOffset, []));
@@ -164,6 +166,10 @@ async function downloadCopy(led: LedPartition, manifest: Manifest): Promise<void
   });
   await endDownload(disk, hosted.log);
   hosted.mayBePartial = false;
+}
+
+function sealingPlaceOf({ hosted, shared }: LedPartition) {
+  return { image: shared.context.observer.image, topicId: hosted.topicId };
 }
 
 /** The markers of these transactions were beyond the bucket's end. Their coordinators will not write them again. */

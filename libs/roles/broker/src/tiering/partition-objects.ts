@@ -25,7 +25,7 @@ import {
 import type { ByteQuota } from "./limits";
 import type { Store } from "./store";
 
-/** The code that brokers share with `moldau bucket repair`. A broker without tiered storage never loads it. */
+/** The code that brokers share with restores and `moldau bucket repair`. A broker without tiered storage never loads it. */
 export const repairCode = () => import("@moldau/cluster-bucket");
 
 /** An object is missing or corrupt. The message names it. */

@@ -14,7 +14,7 @@ import {
 } from "@moldau/tiering";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { CORRUPT_BATCH, type InspectedSegment, inspectSegment, type SegmentInspection } from "./inspect-segment";
-import type { PartitionObjects } from "./partition-objects";
+import { type PartitionObjects, repairCode } from "./partition-objects";
 import type { SharedTiering } from "./shared";
 import type { Deadline } from "./store";
 
@@ -34,6 +34,8 @@ export interface SegmentUpload {
   readonly producers: readonly ProducerSnapshotEntry[];
   /** Transactions that count as aborted, although the log has no markers for them. */
   readonly abandoned?: readonly AbortedTransaction[];
+  /** Whether the records are configurations of connectors, whose secrets are encrypted. */
+  readonly sealsSecrets?: boolean;
 }
 
 /** Uploads the batches in [from, to) and their index, and verifies both. */
@@ -95,7 +97,10 @@ async function uploadBatches(
   // The deadline measures only the store, so it is suspended while the log is read or the quota is awaited.
   async function* body(deadline: Deadline, acceptsFileRanges: boolean): AsyncGenerator<Piece> {
     deadline.suspend();
-    for await (const piece of batchesIn(hosted, { from, to, acceptsFileRanges })) {
+    const seal = upload.sealsSecrets ? (await repairCode()).sealBatches : undefined;
+    for await (const read of batchesIn(hosted, { from, to, acceptsFileRanges: acceptsFileRanges && !seal })) {
+      const piece =
+        seal?.(read as Uint8Array, { image: shared.context.observer.image, topicId: hosted.topicId }) ?? read;
       await shared.copyQuota.spend(piece.length, deadline.signal);
       deadline.restart();
       yield piece;

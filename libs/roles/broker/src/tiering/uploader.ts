@@ -1,3 +1,4 @@
+import { secretsKeyOf } from "@moldau/metadata";
 import type { ProducerSnapshotEntry } from "@moldau/partition";
 import {
   asAborted,
@@ -13,6 +14,7 @@ import {
   withPage,
   withSegment,
 } from "@moldau/tiering";
+import { hasConnectorConfigs } from "./connector-configs";
 import { isPruned, type LedPartition, localLogOf } from "./led-partition";
 import { DamagedObject, Fenced } from "./partition-objects";
 import type { Repairs } from "./repairs";
@@ -30,6 +32,9 @@ export class Uploader {
   readonly #abortsOpen: boolean;
   /** The state of the producers at the end of the last upload. */
   #last: { name: string; producers: readonly ProducerSnapshotEntry[] } | undefined;
+  #hasConnectorConfigs: boolean | undefined;
+  /** The secrets key with which this leader has last written the whole copy. */
+  #sealedWith: string | undefined;
 
   /** With `abortsOpen`, open transactions count as aborted. The partition of a deleted topic never gets their markers. */
   constructor(led: LedPartition, repairs: Repairs, { abortsOpen }: { abortsOpen: boolean }) {
@@ -45,7 +50,7 @@ export class Uploader {
     const from = before.endOffset;
     const to = hosted.replica.highWatermark;
     if (from >= to) return undefined;
-    const upload = { hosted, objects, before, from, to, producers: [] };
+    const upload = { hosted, objects, before, from, to, producers: [], sealsSecrets: await this.#sealsSecrets(before) };
     const { segment } = await shared.uploads.run(() => uploadTail(shared, upload));
     shared.counters.of(hosted.topic).copiedBytes.value += segment.sizeBytes;
     return to;
@@ -62,14 +67,15 @@ export class Uploader {
     const { shared, hosted, writer } = this.#led;
     const manifest = await writer.claim();
     const circumstances = { urgentOffset, settings: hosted.settings.tier, nowMs: shared.context.clock.nowMs() };
+    const isUnsealed = await this.#mayBeUnsealed(manifest);
     const log = await this.#localLog();
     // The start of this log was deleted, because its later records replace the earlier ones. The copy is replaced to match.
+    const wasPruned = isPruned(hosted) && log.logStartOffset > manifest.logStartOffset;
     const isOutdated =
       manifest.mode === "copy" &&
-      isPruned(hosted) &&
+      (wasPruned || isUnsealed) &&
       !hosted.settings.tier.isCopyDisabled &&
-      log.logStartOffset > manifest.logStartOffset &&
-      log.lastStableOffset >= manifest.endOffset;
+      log.lastStableOffset >= Math.max(manifest.endOffset, isUnsealed ? log.cleanOffset : 0);
     const upload: Upload | undefined = isOutdated ? { kind: "recopy" } : nextUpload(manifest, log, circumstances);
     if (!upload || !this.#led.isLeading() || hosted.isBusy) return undefined;
     switch (upload.kind) {
@@ -96,6 +102,7 @@ export class Uploader {
   async recopy(): Promise<void> {
     const { hosted, writer, shared } = this.#led;
     const before = await writer.claim();
+    const secretsKey = secretsKeyOf(shared.context.observer.image);
     const { logStartOffset, lastStableOffset, cleanOffset } = await this.#localLog();
     let copy: Manifest = { ...emptied(before, logStartOffset), cleanOffset, uploadedMs: shared.context.clock.nowMs() };
     for (;;) {
@@ -113,7 +120,22 @@ export class Uploader {
       assertUnchanged(current, before);
       return copy;
     });
+    this.#sealedWith = secretsKey;
     this.#led.needsSweep();
+  }
+
+  async #sealsSecrets({ mode }: Manifest): Promise<boolean> {
+    const { hosted, shared } = this.#led;
+    if (mode !== "copy") return false;
+    return (this.#hasConnectorConfigs ??= await hasConnectorConfigs(hosted, shared.context.observer.image)) ?? false;
+  }
+
+  /**
+   * Whether the copy may have secrets that are in clear or missing, because an earlier release or a leader without the key has
+   * uploaded it. Such a topic is small, so each leader replaces its copy once.
+   */
+  async #mayBeUnsealed(manifest: Manifest): Promise<boolean> {
+    return this.#sealedWith !== secretsKeyOf(this.#led.shared.context.observer.image) && this.#sealsSecrets(manifest);
   }
 
   async #localLog(): Promise<LocalLog> {
@@ -124,8 +146,9 @@ export class Uploader {
   async #upload(manifest: Manifest, { from, to }: { from: number; to: number }): Promise<IndexedSegment> {
     const { shared, hosted, objects } = this.#led;
     const producers = await this.#producersAtEnd(manifest);
+    const sealsSecrets = await this.#sealsSecrets(manifest);
     const abandoned = this.#abortsOpen ? asAborted(hosted.replica.exportProducers(), hosted.log.logEndOffset) : [];
-    const upload = { hosted, objects, before: manifest, from, to, producers, abandoned };
+    const upload = { hosted, objects, before: manifest, from, to, producers, abandoned, sealsSecrets };
     const uploaded = await shared.uploads.run(() => uploadSegment(shared, upload));
     shared.counters.of(hosted.topic).copiedBytes.value += uploaded.segment.sizeBytes;
     this.#last = { name: uploaded.segment.name, producers: uploaded.index.producers };

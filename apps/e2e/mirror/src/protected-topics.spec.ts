@@ -1,0 +1,75 @@
+// A mirror into a cluster in which a topic without ACLs is open to every client.
+import { type Admin, createAdmin } from "@moldau/client";
+import { eventually, until } from "@moldau/e2e-support";
+import type { MirrorOptions } from "@moldau/extensions";
+import { startCluster, type TestCluster } from "@moldau/testkit";
+
+const SYNC = { "moldau.mirror.sync.interval.ms": "100" };
+const AUTHORIZER = { "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer" };
+const PASSWORD = "mirror-7Qm3";
+let source: TestCluster, there: Admin;
+
+const allow = (user: string, resourceType: "topic" | "cluster", resourceName: string) =>
+  ({
+    principal: `User:${user}`,
+    operation: "all",
+    resourceType,
+    resourceName,
+    patternType: "literal",
+    host: "*",
+    permission: "allow",
+  }) as const;
+
+beforeAll(async () => {
+  source = await startCluster({ config: AUTHORIZER, sasl: { users: { mirror: PASSWORD } }, offsetsTopic: false });
+  there = createAdmin(source.client);
+  await source.createTopics({ payroll: { records: ["salary"] }, bonuses: {} });
+  await there.createAcls(["payroll", "bonuses"].map((topic) => allow("mirror", "topic", topic)));
+});
+afterAll(async () => {
+  await there.close();
+  await source.stop();
+});
+
+function create(here: Admin, options: Partial<MirrorOptions> = {}) {
+  const login = { "sasl.mechanism": "PLAIN", "sasl.username": "mirror", "sasl.password": PASSWORD };
+  const from = { bootstrap: [...source.bootstrap], properties: { "security.protocol": "SASL_PLAINTEXT", ...login } };
+  const selection = { topics: ["payroll"], groups: [], schemaTopic: null, ...options };
+  return here.mirror({ action: "create", name: "old", source: from, options: selection });
+}
+
+const topicsOf = async (admin: Admin) => (await admin.listTopics()).map(({ name }) => name);
+
+it("a cluster without an authorizer copies protected topics only with --no-acls", async () => {
+  await using target = await startCluster({ config: SYNC, offsetsTopic: false });
+  await using here = createAdmin(target.client);
+  // The mirror's user may not even list the ACLs.
+  await expect(create(here)).rejects.toThrow("every client could read the mirrored topics");
+  await create(here, { copiesAcls: false });
+  await target.waitForRecords("payroll", 1);
+
+  await here.mirror({ action: "update", name: "old", options: { topics: ["payroll", "bonuses"], copiesAcls: true } });
+  await eventually(async () => {
+    const { notes } = (await here.mirror({ action: "describe" })).mirrors[0]!;
+    expect(notes.map(({ message }) => message)).toContainEqual(
+      expect.stringMatching(/bonuses .*every client could read it/),
+    );
+  });
+  expect(await topicsOf(here)).toEqual(["payroll"]);
+});
+
+it("a cluster that opens topics without ACLs gets the ACLs before the topic", async () => {
+  const config = { ...AUTHORIZER, "allow.everyone.if.no.acl.found": "true", "moldau.mirror.sync.interval.ms": "1000" };
+  await using target = await startCluster({ config, sasl: true, offsetsTopic: false });
+  await using here = createAdmin(target.client);
+  await expect(create(here)).rejects.toThrow("The source's ACLs cannot be read");
+  await there.createAcls([allow("mirror", "cluster", "kafka-cluster")]);
+  await eventually(() => create(here, { topics: ["pay*"] }));
+  await target.waitForRecords("payroll", 1);
+
+  // The periodic copy of ACLs is several rounds of topics away.
+  await there.createAcls([allow("mirror", "topic", "payments")]);
+  await source.createTopics({ payments: {} });
+  await until(async () => (await topicsOf(here)).includes("payments"));
+  expect(await here.describeAcls({ resourceName: "payments" })).toHaveLength(1);
+});
