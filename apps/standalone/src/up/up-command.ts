@@ -154,7 +154,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
           endpoint: configs[0]!.config.string("moldau.otlp.endpoint"),
           sampleRatio: configs[0]!.config.number("moldau.trace.sample.ratio"),
         },
-        secure: secure && { ...secure.certificates, username: ADMINISTRATOR, readPassword: secure.readPassword },
+        secure: secure?.forServices,
       });
       const stop = async () => {
         await services.stop();
@@ -178,7 +178,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
         const endReports = reportWaiting({ notReady: () => cluster.notReady(), report });
         await Promise.race([ready, cluster.refused, life.ended]).finally(endReports);
         if (apply && !life.isEnding()) {
-          const client = await services.administrator("moldau-up");
+          const client = await services.ownClient("moldau-up");
           await Promise.race([apply({ client, urls: services.urls }), life.ended]);
           pending = [];
         }

@@ -1,4 +1,6 @@
 import { TENANT_LIMIT_OPTIONS, type TenantAmount } from "@moldau/extensions";
+import type { MetadataImage } from "@moldau/metadata";
+import { tenantNamed, tenantOf } from "./membership";
 
 type RejectingLimit = Exclude<TenantAmount, "partitions" | "connections">;
 
@@ -14,4 +16,12 @@ const WORDS: Readonly<Record<RejectingLimit, { unit: string; remedy: string }>> 
 export function limitMessage(limit: RejectingLimit, max: number): string {
   const { unit, remedy } = WORDS[limit];
   return `The tenant has reached its limit of ${max} ${unit} (${TENANT_LIMIT_OPTIONS[limit]}). ${remedy}, or have the cluster's administrator raise the limit.`;
+}
+
+/** What a client should report if its new connection is closed. Undefined if the principal's connections are not limited. */
+export function connectionLimitHint(image: MetadataImage, principal: string): string | undefined {
+  const membership = tenantOf(image, principal);
+  const max = membership && tenantNamed(image, membership.name)?.limits.connections;
+  if (max === undefined) return undefined;
+  return `the tenant has probably reached its limit of ${max} connections (${TENANT_LIMIT_OPTIONS.connections}); stop unused clients, or have the cluster's administrator raise the limit`;
 }

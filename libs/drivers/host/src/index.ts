@@ -67,6 +67,12 @@ export { javaProperty, readLoginFile } from "./logins/java-options";
 export { LoginSettings, type LoginSources } from "./logins/login-settings";
 export { PasswordHashing } from "./logins/password-hashing";
 export { principalRulesOf } from "./logins/principal-rules";
+export {
+  createServiceAccount,
+  SERVICE_USER,
+  type ServiceAccount,
+  serviceCredentialsOf,
+} from "./logins/service-account";
 export { dynamicTlsKeys } from "./protection/listener-stores";
 export { certifyLocalNodes, certifySiblings } from "./protection/local-certificates";
 export { nodeCertificateFiles } from "./protection/node-certificate";

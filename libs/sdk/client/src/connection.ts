@@ -89,6 +89,8 @@ export class Connection {
   private readonly ranges = new Map<number, { min: number; max: number }>();
   private readonly waiting: PendingRequest[] = [];
   private failHandshake: ((reason: Error) => void) | undefined;
+  /** Set between the authentication and the next response, if the node has named a reason to close the connection. */
+  private closingHint: string | undefined;
   private nextCorrelationId = 0;
   private usedMs = performance.now();
   private closedBy: Error | undefined;
@@ -143,7 +145,11 @@ export class Connection {
     socket.setKeepAlive?.(true, KEEP_ALIVE_MS);
     socket.on("connect", () => (this.stage = this.options.tls === undefined ? "first answer" : "TLS handshake"));
     socket.on("error", (error) => this.lost(this.failureOf(error)));
-    socket.on("close", () => this.lost(this.connectionError("the connection was closed by the peer")));
+    socket.on("close", () =>
+      this.lost(
+        this.connectionError(`the connection was closed by the peer${this.closingHint ? `: ${this.closingHint}` : ""}`),
+      ),
+    );
   }
 
   /** Handles a connection that the other side has ended, or on which it does not speak Kafka's protocol. */
@@ -337,6 +343,7 @@ export class Connection {
     const exchange: Exchange = {
       address,
       encrypted: tls !== undefined,
+      onClosingHint: (hint) => (this.closingHint = hint),
       ask: (call, request) =>
         new Promise((resolve, reject) => {
           const version = this.versionOf(call);
@@ -464,6 +471,7 @@ export class Connection {
     this.traffic.responses++;
     this.usedMs = performance.now();
     if (this.stage === "first request") this.stage = "in use";
+    this.closingHint = undefined;
     try {
       const reader = new Reader(frame, 0, ANSWER_BUDGET);
       const { correlationId } = readResponseHeader(reader, waiting.apiKey, waiting.version);

@@ -199,7 +199,7 @@ async function isAccepted(client: ClientOptions): Promise<boolean> {
     if (error.code === KafkaError.SASL_AUTHENTICATION_FAILED && (!client.tls || tls !== undefined)) return false;
     problem = error.message;
   }
-  throw new HttpError(503, `the cluster cannot verify the credentials: ${problem}`);
+  throw new HttpError(503, `cannot connect to the cluster as this user: ${problem}`);
 }
 
 function unauthorized(message: string): HttpError {

@@ -34,7 +34,7 @@ export {
 } from "./routes";
 export { checkPlainListeners, rejectPasswordsInClear } from "./passwords-in-clear";
 export { type CallerPermissions, CLUSTER, PermissionCache } from "./permission-cache";
-export { reportToCluster } from "./report-to-cluster";
+export { reportFailedStart, reportToCluster, type ServiceIdentity } from "./report-to-cluster";
 export { Properties, type SettingSources } from "./settings/properties";
 export * from "./settings/service-settings";
 export { type TlsSettings, tlsSettingsOf } from "@moldau/tls";

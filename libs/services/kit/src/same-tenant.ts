@@ -17,8 +17,8 @@ export function sameTenantCheck(service: ClientOptions): SameTenantCheck {
   let own: { tenant: string | undefined; untilMs: number } | undefined;
   return async (user) => {
     if (hasCredentials && (own === undefined || performance.now() > own.untilMs))
-      own = { tenant: await tenantOf(service), untilMs: performance.now() + VALID_MS };
-    const tenant = await tenantOf(user);
+      own = { tenant: await tenantOf(service, "this service's own"), untilMs: performance.now() + VALID_MS };
+    const tenant = await tenantOf(user, "the caller's");
     if (tenant === own?.tenant) return;
     throw new HttpError(
       403,
@@ -29,12 +29,12 @@ export function sameTenantCheck(service: ClientOptions): SameTenantCheck {
   };
 }
 
-async function tenantOf(user: ClientOptions | TenantSource): Promise<string | undefined> {
+async function tenantOf(user: ClientOptions | TenantSource, whose: string): Promise<string | undefined> {
   const admin = "ownTenant" in user ? undefined : createAdmin(user);
   try {
     return (await (admin ?? (user as TenantSource)).ownTenant())?.name;
   } catch (error) {
-    throw new HttpError(503, `cannot get the caller's tenant from the cluster: ${(error as Error).message}`);
+    throw new HttpError(503, `cannot get ${whose} tenant from the cluster: ${(error as Error).message}`);
   } finally {
     await admin?.close();
   }

@@ -91,8 +91,10 @@ it("takes another port for a default one that is taken, but not for a named one"
 it("opens a service at the first request, and again after it has failed", async () => {
   let opened = 0;
   let fail!: (error: Error) => void;
+  const onFailedStart = jest.fn();
   const port = new ServicePort({
     onProblem: () => undefined,
+    onFailedStart,
     async open() {
       if (++opened === 1) throw new Error("not yet");
       const failed = new Promise<never>((_, reject) => (fail = reject));
@@ -104,5 +106,6 @@ it("opens a service at the first request, and again after it has failed", async 
   expect([opened, await get(), await get(), await get()]).toEqual([0, expect.stringContaining("not yet"), "2", "2"]);
   fail(new Error("gone"));
   expect(await get()).toBe("3");
+  expect(onFailedStart.mock.calls).toEqual([[new Error("not yet")]]);
   await port.close();
 });

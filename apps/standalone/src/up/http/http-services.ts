@@ -1,9 +1,9 @@
 import { rmSync, writeFileSync } from "node:fs";
 import type { AddressInfo, Server } from "node:net";
+import { hostname } from "node:os";
 import { join } from "node:path";
-import { KafkaError } from "@moldau/base";
 import { isEveryAddress, UsageError } from "@moldau/host";
-import type { Log } from "@moldau/services-kit";
+import type { Log, ServiceIdentity } from "@moldau/services-kit";
 import {
   type AuditLog,
   auditServiceLine,
@@ -13,8 +13,8 @@ import {
   writeStandard,
 } from "@moldau/telemetry";
 import { within } from "@moldau/timers";
-import type { TlsSettings } from "@moldau/tls";
-import { CONNECT_CONFIG_TOPIC, type ConnectFlags, openConnect, type Traces } from "./open-connect";
+import type { SecureCluster } from "../secure/secure-cluster";
+import { CONNECT_CONFIG_TOPIC, type ConnectFlags, connectGroupOf, openConnect, type Traces } from "./open-connect";
 import { type ServiceName, serviceNames, type ServicePlan, services } from "./plan-services";
 import { listenForPostgres } from "./postgres-port";
 import { type Service, ServicePort, type ServicePortOptions } from "./service-port";
@@ -43,8 +43,7 @@ export interface ServiceEnvironment {
   readonly subjectClaim?: string | undefined;
   readonly connect?: ConnectFlags;
   readonly traces?: Traces;
-  /** The server's certificate, its CA, and the administrator's credentials, if the cluster is secured. */
-  readonly secure: { tls: TlsSettings; ca: string; username: string; readPassword(): string } | undefined;
+  readonly secure: SecureCluster["forServices"] | undefined;
 }
 
 /** A service that waits for a broken cluster must not hold up its stop. */
@@ -55,6 +54,8 @@ const WORK_CHECK_MS = 2_000;
 interface Launch extends Pick<ServicePortOptions, "requestMs" | "http2"> {
   /** A topic that the service creates when it gets work that must continue after a restart. */
   readonly workTopic?: string;
+  /** What the service's own reports call it. A report of a failed start must use the same names, so that they replace it. */
+  identity(): ServiceIdentity | Promise<ServiceIdentity>;
   /** The service calls `onWork` with whether it has such work, whenever that changes. */
   open(events: { onWork(hasWork: boolean): void }): Promise<Service>;
 }
@@ -76,15 +77,31 @@ export class HttpServices {
   private postgresPort: Server | undefined;
   private workChecks: NodeJS.Timeout | undefined;
   private readonly launches: Record<ServiceName, Launch> = {
-    registry: { open: () => this.openRegistry() },
-    rest: { open: () => this.openRest(), requestMs: 0 },
+    registry: {
+      identity: () => ({ kind: "registry", groupId: "schema-registry", instance: this.urls.registry! }),
+      open: () => this.openRegistry(),
+    },
+    rest: {
+      identity: () => ({ kind: "rest-proxy", groupId: "moldau-rest-proxy", instance: hostname() }),
+      open: () => this.openRest(),
+      requestMs: 0,
+    },
     sql: {
+      identity: () => ({ kind: "sql", groupId: "_moldau-sql-default_-servers", instance: this.urls.sql! }),
       open: ({ onWork }) => this.openSql(onWork),
       workTopic: "_moldau-sql-default_-commands",
       requestMs: 0,
       http2: true,
     },
-    connect: { workTopic: CONNECT_CONFIG_TOPIC, open: ({ onWork }) => this.openConnect(onWork) },
+    connect: {
+      identity: async () => ({
+        kind: "connect",
+        groupId: await connectGroupOf(this.environment.connect),
+        instance: this.urls.connect!,
+      }),
+      open: ({ onWork }) => this.openConnect(onWork),
+      workTopic: CONNECT_CONFIG_TOPIC,
+    },
   };
 
   constructor(private readonly environment: ServiceEnvironment) {}
@@ -103,7 +120,8 @@ export class HttpServices {
         if (hasWork) port.keepOpen();
       };
       const open = () => this.unlessStandby(name, () => launch.open({ onWork }));
-      const port: ServicePort = new ServicePort({ ...launch, tls: secure?.tls, onProblem, open });
+      const onFailedStart = (error: Error): void => void this.reportFailedStart(name, error).catch(onProblem);
+      const port: ServicePort = new ServicePort({ ...launch, tls: secure?.tls, onProblem, open, onFailedStart });
       const { workTopic } = launch;
       if (workTopic !== undefined) this.dormant.set(port, () => work.mayExist(workTopic, logDirs));
       this.ports.push(port);
@@ -159,16 +177,22 @@ export class HttpServices {
     if (topic === undefined) return open();
     const { openUnlessStandby } = await import("@moldau/services-kit");
     return openUnlessStandby(
-      { client: await this.administrator(`moldau-${name}`), topic, log: this.telemetryOf(name).log },
+      { client: await this.ownClient(`moldau-${name}`), topic, log: this.telemetryOf(name).log },
       open,
     );
+  }
+
+  /** A service that cannot start sends no reports, so health would not know of it. */
+  private async reportFailedStart(name: ServiceName, error: Error): Promise<void> {
+    const { reportFailedStart } = await import("@moldau/services-kit");
+    await reportFailedStart(await this.ownClient(`moldau-${name}`), await this.launches[name].identity(), error);
   }
 
   private async openRegistry(): Promise<Service> {
     const { secure } = this.environment;
     const { openRegistry } = await import("@moldau/schema-registry");
     return openRegistry({
-      client: await this.administrator("moldau-registry"),
+      client: await this.ownClient("moldau-registry"),
       url: this.urls.registry!,
       names: this.environment.names,
       tls: secure?.tls,
@@ -176,12 +200,6 @@ export class HttpServices {
       nodeName: "moldau-up",
       servesTenants: this.environment.servesTenants,
       ...this.telemetryOf("registry"),
-    }).catch((error: Error & { code?: unknown }) => {
-      if (secure === undefined || error.code !== KafkaError.SASL_AUTHENTICATION_FAILED) throw error;
-      throw new Error(
-        `the cluster rejected the registry's own password; write the current password of ${secure.username} to security/${secure.username}/password in the data directory`,
-        { cause: error },
-      );
     });
   }
 
@@ -195,8 +213,7 @@ export class HttpServices {
       required: this.environment.secure !== undefined,
       subjectClaim: this.environment.subjectClaim,
     };
-    // The password file may have been removed, which must not stop the proxy.
-    const reportingClient = await this.administrator(client.clientId).catch(() => undefined);
+    const reportingClient = await this.ownClient(client.clientId);
     const { names } = this.environment;
     return openRestProxy({ names, client, reportingClient, authentication, registry, ...this.telemetryOf("rest") });
   }
@@ -205,7 +222,7 @@ export class HttpServices {
     const { secure, dataDir, subjectClaim, sql } = this.environment;
     const { openIsolatedSqlServer } = await import("@moldau/sql-server");
     const readOptions = async () => {
-      const client = await this.administrator("moldau-sql");
+      const client = await this.ownClient("moldau-sql");
       const at = (url: string | undefined) => (url === undefined ? undefined : { url, tls: client.tls });
       return {
         client,
@@ -226,7 +243,7 @@ export class HttpServices {
 
   private async openConnect(onWork: (hasWork: boolean) => void): Promise<Service> {
     const { connect: flags, secure, subjectClaim, traces } = this.environment;
-    const client = await this.administrator("moldau-connect");
+    const client = await this.ownClient("moldau-connect");
     const { connect: url, registry: registryUrl } = this.urls;
     return openConnect({
       ...flags,
@@ -251,15 +268,9 @@ export class HttpServices {
     return { log, tracing: tracing && new ServiceTracing(tracing, `moldau-${name}`) };
   }
 
-  /**
-   * Returns the client options of the administrator. The password is read at each call, so a changed one needs no restart of
-   * the cluster.
-   */
-  async administrator(clientId: string) {
-    const { secure } = this.environment;
-    const sasl =
-      secure && ({ mechanism: "SCRAM-SHA-512", username: secure.username, password: secure.readPassword() } as const);
-    return { ...(await this.client(clientId)), sasl };
+  /** Returns the options of a client that may do everything, with the credentials of the services. */
+  async ownClient(clientId: string) {
+    return { ...(await this.client(clientId)), sasl: this.environment.secure?.sasl };
   }
 
   private async client(clientId: string) {

@@ -33,6 +33,7 @@ export interface ConnectEnvironment extends ConnectFlags {
 }
 
 export const CONNECT_CONFIG_TOPIC = "_moldau-connect-configs";
+const DEFAULT_GROUP_ID = "moldau-connect";
 
 /** `moldau up` decides these keys. It recognizes stored connectors by the name of the config topic. */
 const OWN_KEYS =
@@ -48,6 +49,11 @@ export async function checkConnectFlags(flags: ConnectFlags): Promise<string[]> 
     throw new UsageError(`--connect-config ${flags.configFile}: ${message}`);
   });
   return warnings.map((warning) => `--connect-config: ${warning}`);
+}
+
+/** The worker's group; the default one if `--connect-config` has become unusable. */
+export async function connectGroupOf(flags: ConnectFlags = {}): Promise<string> {
+  return (await settingsOf(flags).catch(() => undefined))?.config.groupId ?? DEFAULT_GROUP_ID;
 }
 
 /** Opens the Connect worker of `moldau up`. It creates its topics with the first connector. */
@@ -94,7 +100,7 @@ async function settingsOf(environment: Partial<ConnectEnvironment>) {
       "plugin.path": environment.pluginPaths?.join(),
     },
     defaults: {
-      "group.id": "moldau-connect",
+      "group.id": DEFAULT_GROUP_ID,
       "offset.storage.topic": "_moldau-connect-offsets",
       "offset.storage.partitions": "1",
       "status.storage.topic": "_moldau-connect-status",

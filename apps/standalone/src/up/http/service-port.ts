@@ -18,17 +18,21 @@ export interface Service {
 export interface ServicePortOptions extends Pick<ServerOptions, "tls" | "requestMs" | "http2"> {
   open(): Promise<Service>;
   onProblem(problem: Error): void;
+  /** Called after each attempt to open the service that has failed. */
+  onFailedStart?(error: Error): void;
 }
 
 /**
  * A port that costs nothing until it is used: HTTP is loaded with the first connection, the service with the first request. A service
- * that fails does not stop the cluster; the next request opens it again.
+ * that fails does not stop the cluster; the next request opens it again. One that cannot start is retried without a request, so
+ * that health follows its state.
  */
 export class ServicePort {
   private readonly sockets = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.accept(socket));
   private server: Promise<HttpServer> | undefined;
   private service: Promise<Service> | undefined;
   private reopening: NodeJS.Timeout | undefined;
+  private isClosed = false;
 
   constructor(private readonly options: ServicePortOptions) {}
 
@@ -54,6 +58,7 @@ export class ServicePort {
 
   /** Never rejects. */
   async close(): Promise<void> {
+    this.isClosed = true;
     clearInterval(this.reopening);
     this.sockets.close();
     await this.server?.then((server) => server.close(GRACE_MS)).catch(this.options.onProblem);
@@ -92,6 +97,11 @@ export class ServicePort {
 
   private openService(): Promise<Service> {
     const opened = this.options.open();
+    opened.catch((error: Error) => {
+      if (this.isClosed) return;
+      this.options.onFailedStart?.(error);
+      this.keepOpen();
+    });
     opened
       .then((service) => service.failed?.catch((error: Error) => service.stop().then(() => Promise.reject(error))))
       .catch((error: Error) => {

@@ -3,7 +3,14 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { makePrivateDirectory } from "@moldau/disk";
-import { identityOf, type NodePlan, UsageError } from "@moldau/host";
+import {
+  createServiceAccount,
+  identityOf,
+  type NodePlan,
+  SERVICE_USER,
+  type ServiceAccount,
+  UsageError,
+} from "@moldau/host";
 import { type TlsSettings, tlsSettingsOf } from "@moldau/tls";
 import { issuedFolders, openAuthority, readCertificate } from "../../cert/certificate-folder";
 import { issueInto, nodeRequest, renew, serverRequest } from "../../cert/issue";
@@ -28,14 +35,15 @@ const securityKeys =
 export interface SecureCluster {
   /** The settings of every node, over which the user's own take precedence. */
   readonly settings: ReadonlyMap<string, string>;
-  /** The certificate that Kafka's clients see, and the file of its CA, for HTTPS. */
-  readonly certificates: { tls: TlsSettings; ca: string };
-  /** Returns the settings of one node. */
+  /**
+   * For the HTTP services: the certificate that Kafka's clients see, the file of its CA, and their own credentials, which exist
+   * only in this process.
+   */
+  readonly forServices: { tls: TlsSettings; ca: string; sasl: ServiceAccount["sasl"] };
+  /** Returns the settings of one node, which take precedence over the user's. */
   settingsOf(plan: NodePlan): [string, string][];
   /** Creates the missing certificates and the first account, and renews certificates. Resolves with the administrator's password. */
   create(plans: readonly NodePlan[]): Promise<string>;
-  /** Reads the administrator's password file, which the user may have updated since `create`. */
-  readPassword(this: void): string;
   /** Writes the administrator's client files. Returns their folder at the first time, undefined later. */
   writeClientFiles(bootstrap: readonly string[], password: string, registryUrl?: string): string | undefined;
 }
@@ -66,15 +74,20 @@ export function findSecureCluster(
   }
   const [keystore, ca] = [join(folder, SERVER, "keystore.pem"), join(folder, "ca.crt")];
   const stores: Record<string, string> = { "ssl.keystore.location": keystore, "ssl.truststore.location": ca };
+  const account = createServiceAccount();
   return {
-    certificates: { tls: tlsSettingsOf((key) => stores[key]), ca },
+    forServices: { tls: tlsSettingsOf((key) => stores[key]), ca, sasl: account.sasl },
     settings: new Map([
       ["authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"],
       ["super.users", `User:${ADMINISTRATOR}`],
       ["sasl.enabled.mechanisms", "SCRAM-SHA-512,SCRAM-SHA-256"],
       ["ssl.keystore.location", keystore],
     ]),
-    settingsOf: ({ nodeId }) => [["moldau.cluster.certificates", join(folder, `node-${nodeId}`)]],
+    settingsOf: ({ nodeId, roles, config }) => [
+      ["moldau.cluster.certificates", join(folder, `node-${nodeId}`)],
+      ["super.users", `${config.get("super.users")};User:${SERVICE_USER}`],
+      ...(roles.includes("gateway") ? [account.setting] : []),
+    ],
     async create(plans) {
       const clusterId = clusterIdOf(plans);
       await createCertificates(folder, plans, clusterId);
@@ -82,7 +95,6 @@ export function findSecureCluster(
       await addFirstAccount(folder, plans, { clusterId, name: ADMINISTRATOR, password });
       return password;
     },
-    readPassword: () => readPassword(folder),
     writeClientFiles(bootstrap, password, registryUrl) {
       const own = join(folder, ADMINISTRATOR);
       if (existsSync(join(own, "client.properties"))) return undefined;
@@ -98,21 +110,13 @@ function hasCertificateFor(folder: string, roles: NodePlan["roles"], clusterId: 
   return identity?.clusterId === clusterId && roles.every((role) => identity.roles.includes(role));
 }
 
-function passwordFile(folder: string): string {
-  return join(folder, ADMINISTRATOR, "password");
-}
-
-function readPassword(folder: string): string {
-  return readFileSync(passwordFile(folder), "utf8").trim();
-}
-
 /**
  * Returns the administrator's password, and generates it at the first start. It is saved beside the client files, which also
  * contain it, so that an interrupted first start can continue.
  */
 function administratorsPassword(folder: string): string {
-  const file = passwordFile(folder);
-  if (existsSync(file)) return readPassword(folder);
+  const file = join(folder, ADMINISTRATOR, "password");
+  if (existsSync(file)) return readFileSync(file, "utf8").trim();
   const password = randomBytes(18).toString("base64url");
   makePrivateDirectory(join(folder, ADMINISTRATOR));
   writeFileSync(file, `${password}\n`, { mode: 0o600 });

@@ -6,7 +6,6 @@ import { get } from "node:https";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { text as textOf } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { callerOf, eventually, until } from "@moldau/e2e-support";
 import { Kafka, type KafkaConfig, logLevel } from "kafkajs";
@@ -137,17 +136,31 @@ it.each([
   120_000,
 );
 
-it("names the registry's password file after a password change, and reads it again without a restart", async () => {
-  const subjects = `${/^http: registry=(\S+)/m.exec(await start("--secure"))![1]}/subjects`;
+it("starts and runs its services whatever happens to the administrator's password and to super.users", async () => {
+  await start("--secure");
   const changed = join(directory, "changed");
   writeFileSync(changed, "another password\r\n");
   const change = ["user", "passwd", "admin", "--password-file", changed];
   await promisify(execFile)(process.execPath, [moldau, ...change, "--command-config", adminFile("client.properties")]);
+  const urlOf = (service: string) => readFileSync(join(directory, `data/run/${service}.url`), "utf8").trim();
+  const statuses = () =>
+    Promise.all(
+      Object.entries({ registry: "subjects", sql: "graph", connect: "connectors" }).map(([service, path]) =>
+        statusOf(`${urlOf(service)}/${path}`, "admin:another password"),
+      ),
+    );
+  expect(await statuses()).toEqual([200, 200, 200]);
+  expect(await statusOf(`${urlOf("registry")}/subjects`, "moldau-services:another password")).toBe(401);
 
-  expect(await textOf(await request(subjects, "admin:another password"))).toContain("security/admin/password");
-  writeFileSync(adminFile("password"), readFileSync(changed));
-  expect(await statusOf(subjects, "admin:another password")).toBe(200);
-}, 60_000);
+  await stop();
+  const topics = join(directory, "topics.yaml");
+  writeFileSync(
+    topics,
+    "apiVersion: moldau/v1\nkind: KafkaTopic\nmetadata: { name: orders }\nspec: { partitions: 1 }\n",
+  );
+  expect(await start("-o", "super.users=User:admin;User:bob", "--apply", topics)).toMatch(/^applied .*: 1 change/m);
+  expect(await statuses()).toEqual([200, 200, 200]);
+}, 120_000);
 
 it("audits the changes of schemas, queries and connectors with their user, and denied ones", async () => {
   const file = join(directory, "audit.log");

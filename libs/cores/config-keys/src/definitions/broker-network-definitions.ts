@@ -160,6 +160,14 @@ export const brokerNetworkRows = {
       "A client that stops in the middle of a request, or reads none of its responses, is disconnected after this time.",
     min: 1,
   },
+  "moldau.login.service.verifier": {
+    type: "password",
+    documentation:
+      "The SCRAM verifier of the user moldau-services, as which the HTTP services of moldau up authenticate. " +
+      "moldau up --secure generates it at each start.",
+    check: (value) =>
+      /^(?:[\w-]+:[\w-]{86}:[\w-]{86})?$/.test(value) ? undefined : "only moldau up can generate this value; remove it",
+  },
   "moldau.login.timeout.ms": {
     type: "long",
     documentation:

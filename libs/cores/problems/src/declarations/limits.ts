@@ -23,7 +23,7 @@ export const LIMIT_PROBLEMS = {
     text: ({ limit }: { limit: number }) =>
       `Connections were closed, because the tenant has reached its limit of ${limit} connections (--max-connections). Stop unused clients, or have the cluster's administrator raise the limit.`,
     cause:
-      "A gateway has closed a new connection of a tenant in the last 5 minutes. Kafka's protocol cannot tell the client why.",
+      "A gateway has closed a new connection of a tenant in the last 5 minutes. Only Moldau's own clients can name the limit.",
     remedy: "Stop unused clients, or raise the limit with `moldau tenant alter`.",
     page: "security/tenants.md#limits",
   },

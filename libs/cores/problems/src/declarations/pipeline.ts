@@ -40,7 +40,7 @@ export const PIPELINE_PROBLEMS = {
     level: "degraded",
     text: ({ kind, instance, problem }: Process & { problem: string }) =>
       `the ${SERVICE_TITLES[kind]} ${instance} ${problem}`,
-    cause: "A process of a service is running, but has no leader or is not in its group.",
+    cause: "A process of a service cannot start, has no leader, is not in its group, or has an outdated password.",
     remedy: "Correct the cause that its log shows.",
     alerts: ["MoldauServiceDown"],
   },

@@ -1,6 +1,6 @@
 /**
- * The accounts that may authenticate: the SCRAM credentials and delegation tokens of the metadata, and the accounts of PLAIN that
- * the configuration has.
+ * The accounts that may authenticate: the SCRAM credentials and delegation tokens of the metadata, and the accounts of PLAIN and
+ * of the services that the configuration has.
  * PLAIN also checks passwords against the SCRAM credential that was set last, so one account works with each mechanism.
  */
 import { createHmac, randomBytes } from "node:crypto";
@@ -17,11 +17,14 @@ import {
   type ScramMechanism,
 } from "@moldau/sasl";
 import { type PasswordHashing } from "./password-hashing";
+import { SERVICE_USER } from "./service-account";
 
 export interface AccountSources {
   image(): MetadataImage;
   /** The secret of the cluster's delegation tokens; undefined if it has none (delegation.token.secret.key). */
   tokenSecret(): string | undefined;
+  /** The credentials of `SERVICE_USER`, by mechanism. They hide a user of the metadata with that name. */
+  readonly serviceCredentials?: ReadonlyMap<number, ScramCredentialImage> | undefined;
   nowMs(): number;
   readonly hashing: Pick<PasswordHashing, "salt">;
 }
@@ -63,22 +66,21 @@ export class Accounts {
     // The decoy is always computed, so that known and unknown names take the same time.
     const decoy = this.decoyOf(mechanism, name);
     if (byDelegationToken) return this.forToken(mechanism, name, host, decoy);
-    const ofUser = this.sources.image().scramCredentials.get(name);
+    const ofUser = this.credentialsOf(name);
     const stored = ofUser?.get(ScramMechanismCode[mechanism]);
     if (stored === undefined) return { credential: decoy, account: undefined, lacksMechanism: ofUser !== undefined };
     return { credential: { ...stored, mechanism }, account: { user: name } };
   }
 
-  /** Whether the metadata still has the user, or the delegation token, of a session. */
+  /** Whether the user, or the delegation token, of a session still exists. */
   exists({ user, tokenId }: Account): boolean {
-    const image = this.sources.image();
-    if (tokenId === undefined) return image.scramCredentials.has(user);
-    return (image.delegationTokens.get(tokenId)?.expirationTimestamp ?? 0) > this.sources.nowMs();
+    if (tokenId === undefined) return this.credentialsOf(user) !== undefined;
+    return (this.sources.image().delegationTokens.get(tokenId)?.expirationTimestamp ?? 0) > this.sources.nowMs();
   }
 
   /** Returns the one of these mechanisms for which the user's credential was set last. Another one may have an older password. */
   latestMechanism(user: string, among: readonly string[] = scramMechanisms): ScramMechanism | undefined {
-    const codes = [...(this.sources.image().scramCredentials.get(user)?.keys() ?? [])];
+    const codes = [...(this.credentialsOf(user)?.keys() ?? [])];
     return codes
       .flatMap((code) => scramMechanisms.filter((mechanism) => ScramMechanismCode[mechanism] === code))
       .findLast((mechanism) => among.includes(mechanism));
@@ -98,12 +100,11 @@ export class Accounts {
     const proof = this.keyedHash(password);
     const expected = configured.get(user);
     if (isSame(proof, this.keyedHash(expected ?? "")) && expected !== undefined) return undefined;
-    const { scramCredentials } = this.sources.image();
-    const stored = scramCredentials.get(user);
+    const stored = this.credentialsOf(user);
     const isKnown = expected !== undefined || stored !== undefined;
     const rejection = isKnown ? "wrong password" : "no such user";
     // Without any SCRAM account, the response time cannot reveal a user, so no hash has to be computed.
-    if (scramCredentials.size === 0) return rejection;
+    if (stored === undefined && this.sources.image().scramCredentials.size === 0) return rejection;
     const mechanism = this.latestMechanism(user) ?? "SCRAM-SHA-256";
     const credential = stored?.get(ScramMechanismCode[mechanism]);
     const verified = this.verifiedPasswords.get(user);
@@ -114,6 +115,11 @@ export class Accounts {
     if (!fits(checked, salted) || credential === undefined) return rejection;
     this.verifiedPasswords.set(user, { credential, proof });
     return undefined;
+  }
+
+  private credentialsOf(user: string): ReadonlyMap<number, ScramCredentialImage> | undefined {
+    const { sources } = this;
+    return (user === SERVICE_USER && sources.serviceCredentials) || sources.image().scramCredentials.get(user);
   }
 
   private async forToken(

@@ -37,6 +37,8 @@ export interface LoginRules {
   begin(mechanism: string, host: string): SaslServer;
   /** How long a session is valid (connections.max.reauth.ms); 0 means no limit. */
   maxSessionMs(mechanism: string): number;
+  /** Why the gateway may close a connection of this user right after the authentication; undefined if it has no reason. */
+  closingHint?(user: string): string | undefined;
   answerVersions(call: VersionsCall): ResponseFrame;
   budgetOf(apiKey: number): ReadBudget;
   nowMs(): number;
@@ -212,7 +214,14 @@ export class Login {
       return { answer: encodeResponse(request, writeSaslAuthenticateResponse, message), ...this.refuse(step) };
     }
     const entered = step.state === "accepted" ? this.enter(step.account, state, request.version > 0) : undefined;
-    const message = { errorMessage: null, authBytes: step.challenge, sessionLifetimeMs: entered?.sessionMs ?? 0 };
+    // No later response can carry a reason. Other clients than Moldau's ignore the message of a successful response.
+    const hint =
+      entered && state.before === undefined ? this.rules.closingHint?.(entered.entered.account.user) : undefined;
+    const message = {
+      errorMessage: hint ?? null,
+      authBytes: step.challenge,
+      sessionLifetimeMs: entered?.sessionMs ?? 0,
+    };
     return {
       answer: encodeResponse(request, writeSaslAuthenticateResponse, message),
       ...this.notice(step),

@@ -9,10 +9,12 @@ import {
   PasswordHashing,
   readLoginFile,
   type RoleContext,
+  serviceCredentialsOf,
 } from "@moldau/host";
 import type { Connection } from "@moldau/net";
 import { type Mechanism, refused } from "@moldau/sasl";
 import { rateLimited } from "@moldau/telemetry";
+import { connectionLimitHint } from "@moldau/tenants";
 import type { VersionsCall } from "../apis/18-api-versions";
 import { type Identity, identityOf } from "../connections/identity";
 import type { Gateway } from "../gateway";
@@ -66,6 +68,7 @@ export class Logins {
     this.accounts = new Accounts({
       image: () => observer.image,
       tokenSecret: () => config.string("delegation.token.secret.key") || undefined,
+      serviceCredentials: serviceCredentialsOf(config.string("moldau.login.service.verifier")),
       nowMs: () => clock.nowMs(),
       hashing: new PasswordHashing(),
     });
@@ -96,6 +99,7 @@ export class Logins {
       begin: (mechanism, host) => logins.begin(mechanism as Mechanism, host),
       isRevoked: (account, mechanism) => logins.isRevoked(account, mechanism),
       maxSessionMs: (mechanism) => logins.maxSessionMs(mechanism),
+      closingHint: (user) => connectionLimitHint(options.context.observer.image, `User:${user}`),
       answerVersions: (call) => options.answerVersions(call, options.gateway()),
       budgetOf: (apiKey) => options.gateway().budgets.of(apiKey),
       nowMs: () => clock.nowMs(),

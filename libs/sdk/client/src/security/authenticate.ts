@@ -5,6 +5,8 @@ import { check, isClientError, KafkaClientError, refused } from "../client-error
 
 /** Sends the requests of an authentication. The connection carries no other requests meanwhile. */
 export interface Exchange {
+  /** Receives the reason for which a gateway may close the connection before its first response, such as a tenant's limit. */
+  onClosingHint?(this: void, hint: string): void;
   readonly address: string;
   readonly encrypted: boolean;
   ask<Q, S>(call: Call<Q, S>, request: RequestFor<Q>): Promise<S>;
@@ -25,7 +27,10 @@ const QUOTED_LENGTH_MIN = 4;
  * Authenticates. Resolves with the session's lifetime in ms, or 0 if it has no limit (KIP-368). If the node rejects the
  * credentials, the error is not retriable. No error contains a secret.
  */
-export async function authenticate(sasl: SaslOptions, { address, encrypted, ask }: Exchange): Promise<number> {
+export async function authenticate(
+  sasl: SaslOptions,
+  { address, encrypted, ask, onClosingHint }: Exchange,
+): Promise<number> {
   const { mechanism } = sasl;
   const [{ randomBytes }, { saslClient, LoginError }] = await Promise.all([
     import("node:crypto"),
@@ -48,6 +53,7 @@ export async function authenticate(sasl: SaslOptions, { address, encrypted, ask 
         const code = answer.errorCode;
         throw new KafkaClientError(`${address} rejected ${describeCredentials(detail)}: ${why}`, code, { detail });
       }
+      if (answer.errorMessage) onClosingHint?.(withoutPassword(answer.errorMessage, sasl));
       await client.prepare?.(answer.authBytes);
       message = client.next(answer.authBytes);
       if (message === undefined) return answer.sessionLifetimeMs;
