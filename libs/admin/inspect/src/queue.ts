@@ -1,5 +1,5 @@
 // A share group as a job queue: its members, and how many jobs wait, run and have failed.
-import { KafkaError } from "@moldau/base";
+import { isTrue, KafkaError } from "@moldau/base";
 import type { Admin, ShareGroupDescription, SharePartitionOffsets } from "@moldau/client";
 import { partitionName, type TopicPartition } from "@moldau/health";
 import { pendingRanges } from "./redrive-progress";
@@ -70,7 +70,7 @@ export async function readQueue(admin: Admin, groupId: string, nowMs: number): P
   return {
     ...group,
     type: "share",
-    ...(settings.some(({ name, value }) => name === "moldau.share.paused" && value === "true") && { isPaused: true }),
+    ...(settings.some(({ name, value }) => name === "moldau.share.paused" && isTrue(value)) && { isPaused: true }),
     lag: sum("lag"),
     waiting: sum("waiting"),
     running: sum("running"),

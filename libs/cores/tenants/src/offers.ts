@@ -2,7 +2,14 @@
 // an alias, which is the topic's name in the reader's own namespace. A full name includes its tenant's prefix.
 
 import { addTo } from "@moldau/base";
-import type { OwnedTopic, Tenant, TopicAlias, TopicAliasDescription, TopicOffer } from "@moldau/extensions";
+import type {
+  OwnedTopic,
+  Tenant,
+  TopicAlias,
+  TopicAliasDescription,
+  TopicOffer,
+  TopicOfferDescription,
+} from "@moldau/extensions";
 import { type MetadataImage, type MetadataRecord, storedDocuments } from "@moldau/metadata";
 import { tenantNamed, tenantOwning, tenantsOf } from "./membership";
 
@@ -107,9 +114,11 @@ export function allOffers(image: Topics): TopicOffer[] {
 }
 
 /** Returns for each tenant the offers that it has made, and those that were made to it. */
-export function offersByTenant(image: Topics): Map<string, TopicOffer[]> {
-  const byTenant = new Map<string, TopicOffer[]>();
-  for (const offer of allOffers(image)) {
+export function offersByTenant(image: Topics): Map<string, TopicOfferDescription[]> {
+  const byTenant = new Map<string, TopicOfferDescription[]>();
+  for (const made of allOffers(image)) {
+    const isAccepted = aliasTableOf(image, made.reader).aliases.has(fullNameOf(image, made)!);
+    const offer = isAccepted ? { ...made, isAccepted } : made;
     addTo(byTenant, offer.reader, offer);
     if (offer.owner !== undefined) addTo(byTenant, offer.owner, offer);
   }

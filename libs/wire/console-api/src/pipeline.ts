@@ -7,7 +7,8 @@ export interface PipelineStage
     Record<"rate" | "lagSeconds" | "errors", number | null>,
     Record<"reads" | "writes" | "internalTopics" | "internalGroups", string[]> {
   kind: "producer" | "topic" | "query" | "streams" | "connector" | "queue" | "group" | "consumer" | "service";
-  state: "ok" | "paused" | "behind" | "unknown" | "stuck" | "failed";
+  /** A stage in the state `incident` has lost or skipped data, and may still be running. */
+  state: "ok" | "paused" | "behind" | "unknown" | "incident" | "stuck" | "failed";
   problem: string | null;
 }
 
@@ -30,3 +31,9 @@ export interface Pipeline {
 
 /** The query, connector, application or service to which an internal topic or group belongs. */
 export type Owner = Pick<PipelineStage, "kind" | "name">;
+
+/** What the pipeline finds wrong with a query, a connector or a group, whose own state may still be "running". */
+export interface Trouble {
+  state: PipelineStage["state"];
+  problem: string;
+}

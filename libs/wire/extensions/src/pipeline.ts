@@ -58,7 +58,8 @@ export interface PipelineStage {
   kind: "producer" | "topic" | "query" | "streams" | "connector" | "queue" | "group" | "consumer" | "service";
   name: string;
   detail: string;
-  state: "ok" | "paused" | "behind" | "unknown" | "stuck" | "failed";
+  /** A stage in the state `incident` has lost or skipped data, and may still be running. */
+  state: "ok" | "paused" | "behind" | "unknown" | "incident" | "stuck" | "failed";
   problem: string | null;
   /** Records per second; bytes per second for a `consumer`. */
   rate: number | null;

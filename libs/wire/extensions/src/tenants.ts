@@ -1,5 +1,5 @@
 // Tenants, as the cluster's administrators see and change them.
-import type { OfferChange, TopicAliasDescription, TopicOffer } from "./topic-offers";
+import type { OfferChange, TopicAliasDescription, TopicOfferDescription } from "./topic-offers";
 
 /** An absent limit means no limit. Each holds for all of the tenant's users together, across all gateways. */
 export interface TenantLimits {
@@ -82,7 +82,7 @@ export interface TenantDescription extends Tenant {
   /** Absent if the cluster does not report it. */
   readonly usage?: TenantUsage | undefined;
   /** The offers of the tenant's topics, and those that were made to it. Absent like `usage`. */
-  readonly offers?: readonly TopicOffer[] | undefined;
+  readonly offers?: readonly TopicOfferDescription[] | undefined;
   readonly aliases?: readonly TopicAliasDescription[] | undefined;
 }
 

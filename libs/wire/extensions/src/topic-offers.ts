@@ -13,6 +13,11 @@ export interface TopicOffer extends OwnedTopic {
   readonly reader: string;
 }
 
+export interface TopicOfferDescription extends TopicOffer {
+  /** Set if the reader has an alias for the topic. The owner does not learn that name. */
+  readonly isAccepted?: true | undefined;
+}
+
 /** The reader's consent. It outlasts the offer, so that the reader's clients are denied instead of creating an empty topic. */
 export interface TopicAlias extends TopicOffer {
   /** The name of the topic for the reader's users. */
@@ -60,14 +65,14 @@ export function offerText(offer: TopicOffer): string {
   return `${ownedTopicText(offer)} to ${offer.reader}`;
 }
 
-/** An offer together with its alias. The owner's users do not see the reader's side, so their state is always `offered`. */
+/** An offer together with its alias, whose name the owner's users do not see. */
 export interface OfferState extends TopicOffer {
   readonly name?: string | undefined;
   readonly state: "offered" | "accepted" | "revoked";
 }
 
 interface WithOffers {
-  readonly offers?: readonly TopicOffer[] | undefined;
+  readonly offers?: readonly TopicOfferDescription[] | undefined;
   readonly aliases?: readonly TopicAliasDescription[] | undefined;
 }
 
@@ -77,8 +82,8 @@ interface WithOffers {
  */
 export function offerStatesOf(tenants: readonly WithOffers[]): OfferState[] {
   const states = new Map<string, OfferState>();
-  for (const offer of tenants.flatMap(({ offers = [] }) => offers))
-    states.set(offerText(offer), { ...offer, state: "offered" });
+  for (const { isAccepted, ...offer } of tenants.flatMap(({ offers = [] }) => offers))
+    states.set(offerText(offer), { ...offer, state: isAccepted ? "accepted" : "offered" });
   for (const { isOffered, ...alias } of tenants.flatMap(({ aliases = [] }) => aliases))
     states.set(offerText(alias), { ...alias, state: isOffered ? "accepted" : "revoked" });
   return [...states.keys()].sort().map((key) => states.get(key)!);

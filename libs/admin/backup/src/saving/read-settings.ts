@@ -64,7 +64,9 @@ async function readTenancy(
 function savedOffers(tenants: readonly TenantDescription[], own: string | undefined): Pick<Settings, "offers"> {
   // Each offer is in the description of its reader, which only the cluster's users see for all tenants.
   const made = tenants.flatMap(({ name, offers = [] }) =>
-    offers.filter(({ owner, reader }) => (own === undefined ? reader === name : owner === own)),
+    offers
+      .filter(({ owner, reader }) => (own === undefined ? reader === name : owner === own))
+      .map(({ isAccepted: _isAccepted, ...offer }) => offer),
   );
   const aliases = tenants.flatMap(({ aliases = [] }) => aliases.map(({ isOffered: _isOffered, ...alias }) => alias));
   return made.length + aliases.length > 0 ? { offers: { tenant: own, made, aliases } } : {};

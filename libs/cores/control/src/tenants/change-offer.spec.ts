@@ -43,6 +43,14 @@ it("takes no name of the reader before it accepts, and reserves the alias afterw
   expect([...aliasTableOf(world.image, "billing").topics]).toEqual([["orders", "shop.orders"]]);
 });
 
+it("tells the owner that its offer was accepted, but not under which name", () => {
+  const { world, change } = accepted();
+  const seenByOwner = () => offerStatesOf(describeTenants(world.image, [tenantsOf(world.image).get("shop")!]));
+  expect(seenByOwner()).toEqual([{ ...ORDERS, state: "accepted" }]);
+  change({ action: "remove-alias", reader: "billing", name: "sales" });
+  expect(seenByOwner()).toEqual([{ ...ORDERS, state: "offered" }]);
+});
+
 it("does not tell a reader whether a topic or its owner exists", () => {
   const { change } = twoTenants();
   const results = [ORDERS, { ...ORDERS, topic: "absent" }, { ...ORDERS, owner: "none" }].map((offer) =>

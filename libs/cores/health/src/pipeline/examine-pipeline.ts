@@ -183,7 +183,7 @@ function checkInputs(stage: Stage, { topicsByName }: MetadataImage): void {
 }
 
 /**
- * Marks a stage as failed if its workload has open incidents. The incidents are findings of their own, which also cover
+ * Marks a stage whose workload has open incidents, which need not stop it. The incidents are findings of their own, which also cover
  * workloads without a stage.
  */
 function showIncidents(stage: Stage, image: MetadataImage): void {
@@ -192,7 +192,7 @@ function showIncidents(stage: Stage, image: MetadataImage): void {
   if (open.length === 0 || stage.finding !== undefined) return;
   mark(
     stage,
-    "failed",
+    "incident",
     `${WORKLOAD_TITLES[record!.kind]} ${record!.name} has ${countText(open.length, "open incident")}`,
   );
   stage.cause = `${open[0]!.message} ${open[0]!.repair}`;

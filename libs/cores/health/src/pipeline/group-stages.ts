@@ -101,7 +101,7 @@ function judgeQueue(stage: Stage, group: GroupFacts, surroundings: GroupSurround
     mark(stage, "stuck", finding("queue-unattended", { isMild, ...backlog }));
   else if (deadLettersPending > 0 && Math.min(seconds, group.stillSeconds) > UNATTENDED_SECONDS)
     mark(stage, "stuck", finding("queue-blocked", { title, count: deadLettersPending }));
-  else if (lost > 0) mark(stage, "failed", finding("queue-lost-jobs", { title, count: lost }));
+  else if (lost > 0) mark(stage, "incident", finding("queue-lost-jobs", { title, count: lost }));
   else if (retentionUsed > RETENTION_USED_MAX)
     mark(stage, "behind", finding("queue-near-retention", { title, share: retentionUsed }));
   else if (waitedSeconds > BEHIND_SECONDS) mark(stage, "behind", finding("queue-behind", backlog));

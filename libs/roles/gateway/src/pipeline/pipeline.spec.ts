@@ -343,7 +343,7 @@ it("shows an incident as far as the caller's ACLs allow", () => {
   expect(seen().findings).toMatchObject([
     { check: "incidents", level: "degraded", message: "streams application app: Card 4711 is lost. Reset it." },
   ]);
-  expect(seen().stages[0]).toMatchObject({ state: "failed", problem: expect.stringContaining("4711") });
+  expect(seen().stages[0]).toMatchObject({ state: "incident", problem: expect.stringContaining("4711") });
   expect(JSON.stringify(seen([CLUSTER_NAME, "app", "in"]))).not.toContain("4711");
   expect(seen([CLUSTER_NAME]).findings).toMatchObject([{ check: "incidents", subject: "" }]);
 });

@@ -160,5 +160,6 @@ class Permissions {
 
 function predicateOf(state: string): string {
   if (state === "failed") return "has failed";
+  if (state === "incident") return "has lost data";
   return state === "unknown" ? "is not reported" : `is ${state}`;
 }

@@ -36,6 +36,7 @@ export type {
   TopicAlias,
   TopicAliasDescription,
   TopicOffer,
+  TopicOfferDescription,
 } from "@moldau/extensions";
 export type {
   PolicyConfigRule,

@@ -7,7 +7,7 @@ export const STAGES_MAX = 120;
 /** In a picture that cannot show everything, one producer with thousands of topics must leave room for the rest. */
 const NEIGHBORS_MAX = 12;
 const INTERNAL_NAMES_MAX = 100;
-const URGENCY = { failed: 4, stuck: 3, unknown: 2, behind: 1, paused: 0, ok: 0 };
+const URGENCY = { failed: 5, stuck: 4, incident: 3, unknown: 2, behind: 1, paused: 0, ok: 0 };
 
 interface Vertex {
   stage: PipelineStage;

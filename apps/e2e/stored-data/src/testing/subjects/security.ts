@@ -34,7 +34,9 @@ export async function describeAccess({ admin, site }: Cluster): Promise<unknown>
   return {
     acls: acls.sort(),
     tenants: (await admin.listTenants()).map(({ name, prefix, limits, users, offers, aliases }) => {
-      return { name, prefix, limits, users, offers: offers ?? [], aliases: aliases ?? [] };
+      // Whether an offer is accepted is not stored, but follows from the aliases.
+      const stored = offers?.map(({ isAccepted: _isAccepted, ...offer }) => offer);
+      return { name, prefix, limits, users, offers: stored ?? [], aliases: aliases ?? [] };
     }),
     policies: (await admin.policies({ action: "describe" })).policies,
   };
