@@ -36,7 +36,8 @@ export class Tester {
       "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
     ];
     const browser = await chromium.launch({ executablePath, args, handleSIGINT: false });
-    return new Tester(browser, await browser.newPage({ viewport: WIDE, timezoneId: "UTC" }), shots);
+    const context = await browser.newContext({ viewport: WIDE, timezoneId: "UTC" });
+    return new Tester(browser, await context.newPage(), shots);
   }
 
   private constructor(
@@ -68,6 +69,24 @@ export class Tester {
       const shown = (await this.page.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 600);
       throw new Error([name, ...this.faults.splice(0), `The page shows: ${shown}`].join("\n"), { cause: error });
     }
+  }
+
+  /** Runs a step that must cause one error in the page. */
+  async expectsError(pattern: RegExp, run: () => Promise<void>): Promise<void> {
+    await Promise.all([this.page.waitForEvent("pageerror"), run()]);
+    assert.match(this.faults.pop()!, pattern);
+  }
+
+  /** A second tab of the same browser profile. */
+  async anotherTab(): Promise<Tester> {
+    return new Tester(this.browser, await this.page.context().newPage(), this.shots);
+  }
+
+  /** Fills the login form, and waits until it is accepted. */
+  async logIn(user: string, password: string): Promise<void> {
+    await this.fill({ user, password });
+    await this.press("Log in");
+    await this.page.getByRole("button", { name: "Log out" }).waitFor();
   }
 
   /** Loads a page anew. Resolves with the ms from the start of the navigation until all its parts have their data. */

@@ -40,8 +40,13 @@ export async function stopPrograms(): Promise<void> {
   for (const stop of stops) await stop();
 }
 
-export async function up(...args: string[]): Promise<Cluster> {
-  const { bootstrap, adminUrl, data, serviceUrl, stop } = await startLocalCluster({ args });
+export function up(...args: string[]): Promise<Cluster> {
+  return upIn(undefined, ...args);
+}
+
+/** Works like `up`, in a data directory that outlasts the cluster. */
+export async function upIn(folder: string | undefined, ...args: string[]): Promise<Cluster> {
+  const { bootstrap, adminUrl, data, serviceUrl, stop } = await startLocalCluster({ args, data: folder });
   stops.unshift(stop);
   const properties = args.includes("--secure")
     ? readFileSync(join(data, "security/admin/client.properties"), "utf8")
@@ -49,6 +54,11 @@ export async function up(...args: string[]): Promise<Cluster> {
   const client = { ...(await optionsFromProperties(properties)), bootstrap, timeoutMs: CLIENT_TIMEOUT_MS };
   const admin = createAdmin(client);
   return { data, client, admin, serviceUrl, url: `${adminUrl}/console/`, stop: () => admin.close().then(() => stop()) };
+}
+
+/** The administrator's first password. */
+export function passwordOf({ data }: Cluster): string {
+  return readFileSync(join(data, "security/admin/password"), "utf8").trim();
 }
 
 /** Runs parts of the manual's example pipeline against a secured cluster. */

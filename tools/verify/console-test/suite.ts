@@ -1,11 +1,15 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { findPostgres } from "../../support/connect/postgres-server";
 import { argumentsOf, describeUnless, includesLong, isBrief } from "../../support/suites";
 import { findChromium, Tester } from "./browser";
 import { checkChanges } from "./checks/changes";
 import { checkConnect } from "./checks/connect";
+import { checkDatabase } from "./checks/database";
 import { checkDenied } from "./checks/denied";
 import { checkGroupKinds } from "./checks/group-kinds";
+import { checkLogins } from "./checks/logins";
 import { checkMirrors } from "./checks/mirrors";
+import { checkNetwork, whyNoNetwork } from "./checks/network";
 import { checkPages } from "./checks/pages";
 import { checkPipeline } from "./checks/pipeline";
 import { checkProducing } from "./checks/producing";
@@ -17,6 +21,9 @@ import { checkSchemas } from "./checks/schemas";
 import { checkServiceAccess } from "./checks/service-access";
 import { checkSites } from "./checks/sites";
 import { checkSql } from "./checks/sql";
+import { checkStates } from "./checks/states";
+import { checkLiveWarnings, checkStreamedResponses } from "./checks/streamed-responses";
+import { checkTenants } from "./checks/tenants";
 import { checkTiering } from "./checks/tiering";
 import { checkTopics } from "./checks/topics";
 import { createBulk } from "./data/bulk";
@@ -37,6 +44,12 @@ const PARTS = [
   "rights",
   "denied",
   "service-access",
+  "responses",
+  "states",
+  "logins",
+  "tenants",
+  "network",
+  "database",
 ];
 
 const help = `Tests the console in Chromium, against moldau up.
@@ -112,6 +125,8 @@ function withShop(): void {
     test("use: changes", () => checkChanges(tester, cluster));
     test("use: other sites", () => checkSites(tester, cluster));
     test("services: SQL", () => checkSql(tester, cluster, { isBrief }));
+    test("responses: warnings", () => checkLiveWarnings(tester, cluster));
+    if (includesLong) test("responses: orders and failures", () => checkStreamedResponses(tester, cluster));
     test("services: Connect", () => checkConnect(tester, cluster, { folder, isBrief }));
     test("actions: topics", () => checkTopics(tester, cluster));
     test("actions: producing", () => checkProducing(tester, cluster));
@@ -141,4 +156,9 @@ describeUnless(lacksBrowser && "no chromium on PATH (Debian: apt-get install chr
   test("mirrors", () => checkMirrors(tester));
   test("denied", () => checkDenied(tester));
   test("service-access", () => checkServiceAccess(tester));
+  test("states", () => checkStates(tester));
+  test("logins", () => checkLogins(tester));
+  test("tenants", () => checkTenants(tester));
+  describeUnless(whyNoNetwork())("network", () => test("HTTPS", () => checkNetwork(chromium!, values.shots)));
+  describeUnless(!findPostgres() && "no PostgreSQL")("database", () => test("a capture", () => checkDatabase(tester)));
 });

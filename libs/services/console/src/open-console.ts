@@ -17,6 +17,7 @@ import { balancerReads } from "./pages/balancer";
 import { healthReads } from "./pages/health";
 import { mirrorReads } from "./pages/mirrors";
 import type { Readers, Writers } from "./pages/page";
+import { queueWrites } from "./pages/queues";
 import { scheduleReads, scheduleWrites } from "./pages/schedules";
 import { settingReads, settingWrites } from "./pages/settings";
 import { skewReads } from "./pages/skew";
@@ -63,6 +64,7 @@ const writes: Writers = {
   ...schemaWrites,
   ...groupWrites,
   ...jobWrites,
+  ...queueWrites,
   ...settingWrites,
   ...scheduleWrites,
 };

@@ -1,6 +1,7 @@
 export * from "./http-caller";
 export { afterAllTests, story } from "./order";
 export { quietPeriod, simulateDelay } from "./pauses";
+export { permutationsOf } from "./permutations";
 export { freePort, freePorts } from "./ports";
 export { openIncidents, remedied } from "./remedied";
 export { useStallFreeTime } from "./stall-free-time";

@@ -1,4 +1,5 @@
 // The Connect pages.
+import type { Trouble } from "./pipeline";
 
 export type ConnectorConfig = Record<string, string>;
 
@@ -24,6 +25,7 @@ export interface ConnectorRow extends ConnectFigures {
   className: string;
   /** FAILED if any task has failed, although Connect then reports the connector itself as RUNNING. */
   state: string;
+  trouble?: Trouble;
   /** The first line of the failure. */
   cause: string | null;
   taskCount: number;

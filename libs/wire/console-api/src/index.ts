@@ -9,6 +9,7 @@ export * from "./records";
 export type * from "./routes";
 export * from "./schemas";
 export * from "./search-pattern";
+export * from "./sentence";
 export * from "./sql";
 export type * from "./views";
 export type * from "./skew";

@@ -130,6 +130,7 @@ export interface Writes {
   job: Route<{ group: string; action: "cancel" | "run" } & Pick<View.JobRow, "topic" | "partition" | "offset">, void>;
   /** Changes all jobs in a state. */
   "all-jobs": Route<{ group: string; action: "cancel" | "run"; state: "waiting" | "delayed" }, void>;
+  queue: Route<{ group: string; action: "pause" | "resume" }, void>;
   /** A duration or a size may have a unit. */
   config: Route<View.ConfigResource & { key: string; value: string | null }, void>;
   schedule: Route<{ topic: string; name: string; action: "pause" | "resume" | "trigger" | "remove" }, void>;

@@ -1,4 +1,5 @@
 // The SQL pages.
+import type { Trouble } from "./pipeline";
 
 /** The number of rows that a result keeps. A pull query stops there, and a push query drops its oldest rows. */
 export const RESULT_ROWS_MAX = 500;
@@ -66,6 +67,7 @@ export interface QueryRow {
   reads: QueryTopic[];
   writes: QueryTopic;
   state: string;
+  trouble?: Trouble;
   error: string | null;
   /** Input records per second. */
   rate: number;

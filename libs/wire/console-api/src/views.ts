@@ -1,5 +1,5 @@
 // What the pages show. A null value is unknown, or hidden from this user.
-import type { Owner } from "./pipeline";
+import type { Owner, Trouble } from "./pipeline";
 import type { KnownNode, ProcessReport, RemoteLog, TieringReport, TopicLoad } from "./process";
 import type { Measure } from "./quantities";
 
@@ -109,7 +109,9 @@ export interface GroupRow extends Lag {
   /** Only in lists. */
   owner?: Owner;
   kind: GroupKind;
+  /** The state that Kafka's protocol reports, or `Paused` for a paused queue. */
   state: string;
+  trouble?: Trouble;
   members: number | null;
   /** The first hundred. */
   topics: string[];
@@ -229,6 +231,8 @@ export interface ConfigRow extends ConfigKey {
 export interface QuotaRow {
   /** Null is the default entity. */
   entity: { user?: string | null; clientId?: string | null; ip?: string | null };
+  /** Set for a tenant's limit on a rate, which has an empty entity and cannot be changed as a quota. */
+  tenant?: string;
   key: string;
   value: number;
 }

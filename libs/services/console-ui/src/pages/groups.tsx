@@ -1,6 +1,17 @@
-import type { Group, GroupRow, Lag, MemberRow, OffsetRow, Rebalance, Subtopology } from "@moldau/console-api";
+import {
+  type Group,
+  type GroupRow,
+  type Lag,
+  type MemberRow,
+  type OffsetRow,
+  type Rebalance,
+  type Subtopology,
+  withPeriod,
+} from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Link, Tabs } from "../parts/basics";
+import { Change } from "../parts/forms";
 import { type Column, InternalSwitch, List, type ListProps, Table } from "../parts/table";
+import { write } from "../state/api";
 import { useRead } from "../state/hooks";
 import { href, useRoute } from "../state/route";
 import { visible } from "../text/layout";
@@ -8,6 +19,7 @@ import { count, millis, plural, seconds, time, UNKNOWN } from "../text/units";
 import { Configs } from "./configs";
 import { Jobs } from "./jobs";
 import { nameOf } from "./pipeline/stage-text";
+import { TroubleBadge, TroubleNotice } from "./pipeline/trouble";
 import { ReplayButton } from "./records/replay";
 import { ResetOffsets } from "./reset-offsets";
 
@@ -18,8 +30,26 @@ function stateToneOf(state: string): "good" | "warn" | undefined {
   return state === "Empty" || state === "Dead" ? undefined : "warn";
 }
 
-function State({ of }: { of: string }) {
-  return <Badge tone={stateToneOf(of)}>{of.replace(/\B[A-Z]/g, " $&").toLowerCase()}</Badge>;
+function State({ of }: { of: GroupRow }) {
+  return (
+    <>
+      <Badge tone={stateToneOf(of.state)}>{of.state.replace(/\B[A-Z]/g, " $&").toLowerCase()}</Badge>
+      <TroubleBadge of={of} />
+    </>
+  );
+}
+
+function PauseOrResume({ queue: { id: group, state } }: { queue: GroupRow }) {
+  const change = (action: "pause" | "resume") => () => write("queue", { group, action });
+  return state === "Paused" ? (
+    <Change isMain label="Resume" title={`Resume ${group}`} submit={change("resume")}>
+      <p>The workers receive the waiting jobs.</p>
+    </Change>
+  ) : (
+    <Change isOnPage label="Pause" title={`Pause ${group}`} submit={change("pause")}>
+      <p>Running jobs finish, and all others wait until you resume the queue.</p>
+    </Change>
+  );
 }
 
 function behindBy({ lag, lagSeconds }: Lag) {
@@ -58,7 +88,7 @@ export const groupList: ListProps<"groups"> = {
           </>
         ),
     },
-    { title: "State", cell: ({ state }) => <State of={state} /> },
+    { title: "State", cell: (row) => <State of={row} /> },
     {
       title: "Topics",
       look: "long minor",
@@ -181,6 +211,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
     <>
       <Heading above="Groups" title={group}>
         <div class="buttons">
+          {loaded.data?.queue && <PauseOrResume queue={loaded.data} />}
           {deadLetters && <ReplayButton topic={deadLetters.topic} group={group} />}
           {loaded.data && <ResetOffsets group={loaded.data} />}
         </div>
@@ -190,19 +221,20 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
           <>
             <Facts
               of={{
-                State: <State of={found.state} />,
+                State: <State of={found} />,
                 ...progressOf(found),
                 Members: count(found.members),
                 Protocol: [found.type, found.assignor].filter(Boolean).join(", "),
                 Coordinator: <Link to={["nodes", found.coordinator]} />,
               }}
             />
+            <TroubleNotice of={found.trouble} />
             {Boolean(deadLettersPending) && (
               <p class="notice warn">
                 The dead letters of {plural(deadLettersPending!, "failed job")} are not written yet.
               </p>
             )}
-            {deadLetterProblem && <p class="notice warn">Dead letters: {deadLetterProblem}.</p>}
+            {deadLetterProblem && <p class="notice warn">Dead letters: {withPeriod(deadLetterProblem)}</p>}
             <Tabs
               base={["groups", group]}
               current={tab}

@@ -1,11 +1,12 @@
-import type {
-  Mirror,
-  MirroredGroupRow,
-  MirroredTopicRow,
-  MirrorFailureRow,
-  MirrorLag,
-  MirrorNoteRow,
-  MirrorRow,
+import {
+  type Mirror,
+  type MirroredGroupRow,
+  type MirroredTopicRow,
+  type MirrorFailureRow,
+  type MirrorLag,
+  type MirrorNoteRow,
+  type MirrorRow,
+  withPeriod,
 } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Link, Tabs, type Tone } from "../parts/basics";
 import { type Column, List } from "../parts/table";
@@ -176,7 +177,7 @@ function Details({ mirror, tab }: { mirror: Mirror; tab: string | undefined }) {
         of={{ Phase: <Phase {...mirror} />, ...figures, Topics: count(mirror.topics), Notes: count(mirror.notes) }}
       />
       {findings.map(({ isDegraded, message }) => (
-        <p class={`notice ${isDegraded ? "bad" : "warn"}`}>{visible(message)}.</p>
+        <p class={`notice ${isDegraded ? "bad" : "warn"}`}>{withPeriod(visible(message))}</p>
       ))}
       {declineReasons.length > 0 && (
         <p class="notice warn">The latest promotion was declined. {visible(declineReasons.join(" "))}</p>

@@ -3,6 +3,7 @@ import { Heading } from "../parts/basics";
 import { Change, Choice, Field, type Fields } from "../parts/forms";
 import { type Column, List } from "../parts/table";
 import { ApiError, write } from "../state/api";
+import { href } from "../state/route";
 import { count } from "../text/units";
 
 const BYTES = { unit: "bytes", unlimited: null } as const;
@@ -40,7 +41,8 @@ const parts = [
   ["ip", "address"],
 ] as const;
 
-function nameOf({ entity }: QuotaRow): string {
+function nameOf({ entity, tenant }: QuotaRow): string {
+  if (tenant !== undefined) return `tenant ${tenant}, all users together`;
   return parts
     .flatMap(([part, noun]) => {
       if (entity[part] === undefined) return [];
@@ -69,29 +71,37 @@ const columns: Column<QuotaRow>[] = [
   {
     title: "",
     look: "actions",
-    cell: (row) => (
-      <>
-        <Change
-          label="Edit"
-          title={`Quota of ${nameOf(row)}`}
-          action="Save"
-          submit={(field) => save(row, field("value"))}
-        >
-          <Field
-            label={row.key}
-            hint={kinds[row.key]?.unit}
-            name="value"
-            defaultValue={(kinds[row.key]?.format ?? String)(row.value)}
-            required
-          />
-        </Change>
-        <Change isDangerous label="Remove" title="Remove quota" submit={() => write("quota", { ...row, value: null })}>
-          <p>
-            <code>{row.key}</code> of {nameOf(row)} will be removed.
-          </p>
-        </Change>
-      </>
-    ),
+    cell: (row) =>
+      row.tenant !== undefined ? (
+        <a href={href(["tenants"], { q: row.tenant })}>Limits</a>
+      ) : (
+        <>
+          <Change
+            label="Edit"
+            title={`Quota of ${nameOf(row)}`}
+            action="Save"
+            submit={(field) => save(row, field("value"))}
+          >
+            <Field
+              label={row.key}
+              hint={kinds[row.key]?.unit}
+              name="value"
+              defaultValue={(kinds[row.key]?.format ?? String)(row.value)}
+              required
+            />
+          </Change>
+          <Change
+            isDangerous
+            label="Remove"
+            title="Remove quota"
+            submit={() => write("quota", { ...row, value: null })}
+          >
+            <p>
+              <code>{row.key}</code> of {nameOf(row)} will be removed.
+            </p>
+          </Change>
+        </>
+      ),
   },
 ];
 
@@ -125,7 +135,7 @@ export function QuotasPage() {
         name="quotas"
         params={{}}
         columns={columns}
-        keyOf={({ entity, key }) => JSON.stringify([entity, key])}
+        keyOf={({ tenant, entity, key }) => JSON.stringify([tenant, entity, key])}
         empty="No quotas: clients are not limited."
       />
     </>

@@ -1,5 +1,5 @@
 import { printQuantity, type TenantLimitRow, type TopicOfferRow } from "@moldau/console-api";
-import { Heading, Tabs } from "../parts/basics";
+import { Badge, Heading, Tabs } from "../parts/basics";
 import { type Column, List } from "../parts/table";
 import { bytes, count, percent, UNKNOWN } from "../text/units";
 
@@ -20,15 +20,21 @@ const kinds: Record<string, { title: string; format?(value: number): string }> =
   mutationRate: { title: "Partitions created or deleted", format: (value) => `${value}/s` },
 };
 
+/** Use can exceed a limit, because lowering a limit removes nothing. */
+function Excess({ used, max }: TenantLimitRow) {
+  if (used === null || max === null || used < max) return null;
+  return used > max ? <Badge tone="bad">exceeded</Badge> : <Badge tone="warn">reached</Badge>;
+}
+
 const columns: Column<TenantLimitRow>[] = [
   { title: "Tenant", look: "long", cell: ({ tenant }) => tenant },
   {
     title: "Limit",
     look: "long",
-    cell: ({ limit, option }) => (
+    cell: (row) => (
       <>
-        {kinds[limit]?.title}
-        <small class="minor">{option}</small>
+        {kinds[row.limit]?.title} <Excess {...row} />
+        <small class="minor">{row.option}</small>
       </>
     ),
   },

@@ -1,3 +1,4 @@
+import { withPeriod } from "@moldau/console-api";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import type { ApiError } from "../state/api";
@@ -110,7 +111,7 @@ export function Problem({ error }: { error: ApiError | undefined }) {
   const isCalm = error.status === 403 || error.status === 404;
   return (
     <p class={`notice ${isCalm ? "" : "bad"}`} role="alert">
-      {error.message.replace(/\.?$/, ".")}
+      {withPeriod(error.message)}
     </p>
   );
 }

@@ -1,6 +1,6 @@
 import type { ComponentChildren, ComponentProps } from "preact";
 import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { ApiError } from "../state/api";
+import { type ApiError, problemOf } from "../state/api";
 import { AllowsWrites } from "../state/hooks";
 import { visible } from "../text/layout";
 import { type Parent, Problem } from "./basics";
@@ -75,7 +75,7 @@ export function Form({ action, isDangerous, status, submit, children }: FormProp
     const form = event.currentTarget as HTMLFormElement;
     submit(fieldsOf(form), new FormData(form)).then(
       () => setState({}),
-      (error: ApiError) => setState({ error }),
+      (error: unknown) => setState({ error: problemOf(error) }),
     );
   };
   const onKeyDown = (event: KeyboardEvent) => {

@@ -1,9 +1,9 @@
 import type { Session } from "@moldau/console-api";
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useErrorBoundary, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Announcements } from "../parts/announcements";
-import { Badge, Heading, Problem } from "../parts/basics";
+import { Badge, Heading, type Parent, Problem } from "../parts/basics";
 import { READ_ONLY } from "../parts/forms";
-import { type ApiError, events, logOut, readSession } from "../state/api";
+import { type ApiError, events, followOtherTabs, logOut, problemOf, readSession } from "../state/api";
 import { AllowsWrites, useEvent, RunRights } from "../state/hooks";
 import { href, useRoute } from "../state/route";
 import { Keyboard } from "./keyboard";
@@ -12,6 +12,8 @@ import { sections } from "./sections";
 import { switchTheme } from "./theme";
 
 const RETRY_MS = 2_000;
+/** The key under which a tab stores whose its other stored values are. */
+const OWNER = "moldau-user";
 
 export function App() {
   const [{ session, error }, setState] = useState<{ session?: Session; error?: ApiError }>({});
@@ -19,7 +21,8 @@ export function App() {
     void readSession().then(
       (session) => {
         // Stored statements can contain data that the next user must not see.
-        if (session.user === null) sessionStorage.clear();
+        if (session.user !== sessionStorage.getItem(OWNER)) sessionStorage.clear();
+        if (session.user !== null) sessionStorage.setItem(OWNER, session.user);
         setState({ session });
       },
       (error: ApiError) => {
@@ -29,6 +32,9 @@ export function App() {
     );
   useLayoutEffect(load, []);
   useEvent(events, "session", load);
+  useEvent(window, "storage", followOtherTabs);
+  // A page that returns from the browser's history has missed those events.
+  useEvent(window, "pageshow", followOtherTabs);
   if (session === undefined && error === undefined) return null;
   if (session !== undefined && session.user !== null) return <Shell session={session} />;
   return (
@@ -89,13 +95,22 @@ function Shell({ session }: { session: Session }) {
       <main ref={main} tabIndex={-1}>
         <AllowsWrites.Provider key={`${path}/${name}`} value={session.allowsWrites}>
           <RunRights.Provider value={session}>
-            {section?.page(name, tab) ?? (
-              <Heading title="No such page" note="The address may be cut off, or be from another release." />
-            )}
+            <Boundary>
+              {section?.page(name, tab) ?? (
+                <Heading title="No such page" note="The address may be cut off, or be from another release." />
+              )}
+            </Boundary>
           </RunRights.Provider>
         </AllowsWrites.Provider>
       </main>
       <Announcements />
     </div>
   );
+}
+
+/** Shows an exception of a page in its place. The page would otherwise freeze with its last data. */
+function Boundary({ children }: Parent) {
+  const [problem, setProblem] = useState<ApiError>();
+  useErrorBoundary((error) => setProblem(problemOf(error)));
+  return problem ? <Problem error={problem} /> : children;
 }

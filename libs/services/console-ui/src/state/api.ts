@@ -18,6 +18,12 @@ import type {
 
 const SESSION = "moldau-session";
 
+/**
+ * The session under which this tab was loaded, or has logged in. All tabs share the stored one, so reading it for each request
+ * would let a tab act as a user whom it does not show.
+ */
+let sessionId = localStorage.getItem(SESSION) ?? "";
+
 /** `session`: the session has changed or ended. `changed`: something was written, so the displayed data is stale. */
 export const events = new EventTarget();
 
@@ -29,6 +35,29 @@ export class ApiError extends Error {
   ) {
     super(message);
   }
+}
+
+/** Returns what a page shows for an exception. Any other than an `ApiError` is the page's own, and also goes to the browser's log. */
+export function problemOf(error: unknown): ApiError {
+  if (error instanceof ApiError) return error;
+  reportError(error);
+  return new ApiError(500, `this page has a defect (${String(error)}); reload it, and report the defect if it recurs`);
+}
+
+function connectionLost(): never {
+  throw new ApiError(0, "the connection to the console was lost");
+}
+
+function parsed<Body>(text: string): Body {
+  try {
+    return JSON.parse(text) as Body;
+  } catch {
+    throw new ApiError(502, "the response is not JSON, so it may come from a proxy in front of the console");
+  }
+}
+
+async function bodyOf<Body>(response: Response): Promise<Body> {
+  return parsed(await response.text().catch(connectionLost));
 }
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
@@ -44,7 +73,7 @@ export function queryText(query: object): string {
 async function send(path: string, { body, signal }: { body?: object; signal?: AbortSignal } = {}): Promise<Response> {
   const response = await fetch(`api/${path}`, {
     method: body === undefined ? "GET" : "POST",
-    headers: { "content-type": "application/json", [SESSION]: localStorage.getItem(SESSION) ?? "" },
+    headers: { "content-type": "application/json", [SESSION]: sessionId },
     body: body && JSON.stringify(body),
     signal,
   }).catch(() => {
@@ -61,7 +90,7 @@ export async function read<Name extends keyof Reads>(
   params: Reads[Name]["request"],
   signal?: AbortSignal,
 ): Promise<Reads[Name]["response"]> {
-  return (await send(name + queryText(params), { signal })).json();
+  return bodyOf(await send(name + queryText(params), { signal }));
 }
 
 export async function lookUp<Name extends keyof Lookups>(
@@ -69,7 +98,7 @@ export async function lookUp<Name extends keyof Lookups>(
   body: Lookups[Name]["request"],
   signal?: AbortSignal,
 ): Promise<Lookups[Name]["response"]> {
-  return (await send(name, { body, signal })).json();
+  return bodyOf(await send(name, { body, signal }));
 }
 
 export async function write<Name extends keyof Writes>(
@@ -77,7 +106,7 @@ export async function write<Name extends keyof Writes>(
   body: Writes[Name]["request"],
 ): Promise<Writes[Name]["response"]> {
   const response = await send(name, { body });
-  const result = (response.status === 204 ? undefined : await response.json()) as Writes[Name]["response"];
+  const result = (response.status === 204 ? undefined : await bodyOf(response)) as Writes[Name]["response"];
   events.dispatchEvent(new Event("changed"));
   return result;
 }
@@ -93,18 +122,18 @@ export async function run<Name extends keyof Runs>(
   body: Runs[Name]["request"],
 ): Promise<Runs[Name]["response"]> {
   const response = await send(name, { body });
-  if (response.status !== 204) return response.json();
+  if (response.status !== 204) return bodyOf(response);
   events.dispatchEvent(new Event("changed"));
   return undefined;
 }
 
 export async function readSession(): Promise<Session> {
-  return (await send("session")).json();
+  return bodyOf(await send("session"));
 }
 
 export async function logIn(login: Login): Promise<void> {
-  const { session } = (await (await send("login", { body: login })).json()) as { session: string };
-  localStorage.setItem(SESSION, session);
+  sessionId = (await bodyOf<{ session: string }>(await send("login", { body: login }))).session;
+  localStorage.setItem(SESSION, sessionId);
   events.dispatchEvent(new Event("session"));
 }
 
@@ -112,6 +141,11 @@ export async function logOut(): Promise<void> {
   await send("logout", { body: {} }).catch(() => undefined);
   localStorage.removeItem(SESSION);
   location.reload();
+}
+
+/** Reloads this tab, and so drops all that it shows, if another one has logged in or out. */
+export function followOtherTabs(): void {
+  if ((localStorage.getItem(SESSION) ?? "") !== sessionId) location.reload();
 }
 
 export async function* search(body: SearchRequest, signal: AbortSignal): AsyncGenerator<SearchProgress> {
@@ -122,17 +156,23 @@ export async function* search(body: SearchRequest, signal: AbortSignal): AsyncGe
 }
 
 export async function* runScript(body: ScriptRequest, signal: AbortSignal): AsyncGenerator<ScriptEvent> {
-  yield* linesOf<ScriptEvent>(await send("sql", { body, signal }));
+  for await (const event of linesOf<ScriptEvent>(await send("sql", { body, signal }))) {
+    yield event;
+    if (event.type === "end" || event.type === "error") return;
+  }
+  connectionLost();
 }
 
 /** The lines of one response, as they arrive. */
 async function* linesOf<Line>(response: Response): AsyncGenerator<Line> {
   const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
   let begun = "";
-  for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) {
+  const next = () => reader.read().catch(connectionLost);
+  for (let chunk = await next(); !chunk.done; chunk = await next()) {
     const lines = chunk.value.split("\n");
     lines[0] = begun + lines[0];
     begun = lines.pop()!;
-    for (const text of lines) yield JSON.parse(text) as Line;
+    for (const text of lines) yield parsed<Line>(text);
   }
+  if (begun !== "") connectionLost();
 }

@@ -1,6 +1,6 @@
 import { type Position, type Range, RECORD_ROWS_MAX, type RecordRow, type SearchRequest } from "@moldau/console-api";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type ApiError, search } from "./api";
+import { type ApiError, problemOf, search } from "./api";
 
 const ROWS_A_STEP = 50;
 
@@ -52,7 +52,7 @@ export function useSearch(
       }
       update({ phase: now.rest?.length === 0 ? "done" : "paused" });
     } catch (error) {
-      update({ phase: "stopped", error: error as ApiError });
+      update({ phase: "stopped", error: problemOf(error) });
     }
   };
   useLayoutEffect(() => {

@@ -1,6 +1,6 @@
 import { type Position, RECORD_ROWS_MAX, type RecordRow, type Selection } from "@moldau/console-api";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { type ApiError, lookUp } from "./api";
+import { type ApiError, lookUp, problemOf } from "./api";
 
 const POLL_MS = 500;
 const RETRY_MS = 2_000;
@@ -50,11 +50,12 @@ export function useTail(selection: Selection, start: Position[] | undefined, isR
         }
         hasFailed = false;
         later(POLL_MS);
-      } catch (error) {
+      } catch (thrown) {
         if (ending.signal.aborted) return;
         hasFailed = true;
-        update((tail) => ({ ...tail, error: error as ApiError }));
-        if (![401, 403].includes((error as ApiError).status)) later(RETRY_MS);
+        const error = problemOf(thrown);
+        update((tail) => ({ ...tail, error }));
+        if (![401, 403].includes(error.status)) later(RETRY_MS);
       }
     };
     update((tail) => ({ ...tail, error: undefined }));

@@ -99,7 +99,7 @@ export class UserContexts {
       if (!isUnauthorized(error)) throw error;
       this.logOut(request);
       // The response omits WWW-Authenticate, which would open the browser's own dialog.
-      throw new HttpError(401, authorization === undefined ? "log in first" : error.message);
+      throw new HttpError(401, rejectionOf(authorization));
     }
   }
 
@@ -138,6 +138,13 @@ function authorizationOf(input: unknown): string {
   if (token !== undefined) return `Bearer ${token.trim()}`;
   const { user, password } = validateInput(passwordInput, input);
   return basicAuthorization(user, password);
+}
+
+function rejectionOf(authorization: string | undefined): string {
+  if (authorization === undefined) return "log in first";
+  return authorization.startsWith("Bearer ")
+    ? "authentication failed; use a token (JWT) that has not expired, and that was issued for this cluster"
+    : "authentication failed; check the username and password";
 }
 
 /** The session id is in a header instead of a cookie, because browsers send cookies to all ports of a host. */

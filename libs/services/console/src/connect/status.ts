@@ -3,6 +3,7 @@ import { connectorPath } from "@moldau/http-client";
 import { validateInput } from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
 import { type Readers, sortedPageOf } from "../pages/page";
+import { troublesOf } from "../pipeline/stages";
 import { ServiceError } from "../service-client";
 import { connectorErrorOf, type Figures, type Overview, segment, type Status, type StatusEntry } from "./worker-api";
 
@@ -11,18 +12,22 @@ const TOPICS_MAX = 100;
 const connectorInput = Type.Object({ name: segment });
 
 export const connectorReads: Readers<"connectors" | "connector"> = {
-  async connectors(input, { connect, cache }) {
-    const all = await cache.get("connectors", () =>
-      connect.json<Record<string, Overview>>("/connectors?expand=status&expand=info&expand=statistics"),
+  async connectors(input, ctx) {
+    const all = await ctx.cache.get("connectors", () =>
+      ctx.connect.json<Record<string, Overview>>("/connectors?expand=status&expand=info&expand=statistics"),
     );
-    return sortedPageOf(input, Object.values(all).map(rowOf), (row) => `${row.name} ${row.className} ${row.state}`);
+    const troubles = await troublesOf(ctx, "connector");
+    const rows = Object.values(all).map((each) => ({ ...rowOf(each), trouble: troubles.get(each.status.name) }));
+    return sortedPageOf(input, rows, (row) => `${row.name} ${row.className} ${row.state}`);
   },
 
-  async connector(input, { connect }) {
+  async connector(input, ctx) {
+    const { connect } = ctx;
     const { name } = validateInput(connectorInput, input);
     const path = connectorPath(name);
     const info = await connect.json<Overview["info"]>(path);
-    const [status, statistics, used] = await Promise.all([
+    const [troubles, status, statistics, used] = await Promise.all([
+      troublesOf(ctx, "connector"),
       connect.json<Status>(`${path}/status`),
       connect.json<Overview["statistics"]>(`${path}/statistics`).catch(absentOn(404)),
       // The worker may have topic tracking disabled.
@@ -31,6 +36,7 @@ export const connectorReads: Readers<"connectors" | "connector"> = {
     const figures = new Map(statistics?.tasks.map((task) => [task.id, task]));
     return {
       ...rowOf({ status, info, statistics }),
+      trouble: troubles.get(name),
       canResume: ["PAUSED", "STOPPED"].includes(status.connector.state),
       trace: failureOf(status)?.trace ?? null,
       lastError: statistics?.last_error ? connectorErrorOf(statistics.last_error) : null,

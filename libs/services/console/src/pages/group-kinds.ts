@@ -101,6 +101,7 @@ function fromQueue(summary: QueueSummary): AnyGroup {
   return {
     ...summary,
     kind: "share",
+    state: summary.isPaused ? "Paused" : summary.state,
     protocol: summary.assignor,
     rebalances: [],
     lagSeconds: summary.oldestSeconds,

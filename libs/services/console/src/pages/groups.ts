@@ -3,7 +3,7 @@ import { HttpError, validateInput } from "@moldau/services-kit";
 import { partitionName, planReset, type ResetTarget } from "@moldau/inspect";
 import { integerLike, nullable, type Static, stringEnum, Type } from "@moldau/validation";
 import { flag, int32, nonNegative, text } from "../input";
-import { ownersOf } from "../pipeline/stages";
+import { ownersOf, troublesOf } from "../pipeline/stages";
 import { type AnyGroup, groupOf, kindOf, positionsOf } from "./group-kinds";
 import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
 
@@ -42,9 +42,10 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
   async groups(input, ctx) {
     const { sort, internal } = validateInput(groupsInput, input);
     const byLag = sort !== "name";
-    const [all, owners, estimates] = await Promise.all([
+    const [all, owners, troubles, estimates] = await Promise.all([
       ctx.cache.get("groups", () => ctx.admin.listGroups()),
       ownersOf(ctx, "internalGroups"),
+      troublesOf(ctx, "queue", "streams"),
       byLag ? ctx.reportsIfAllowed().then((clusterReports) => clusterReports?.lagSeconds()) : undefined,
     ]);
     // The group of a query or a sink stays in the list under its owner's name, because its lag matters.
@@ -72,7 +73,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         })),
       ),
     );
-    for (const row of rows) row.owner = owners.get(row.id);
+    for (const row of rows) Object.assign(row, { owner: owners.get(row.id), trouble: troubles.get(row.id) });
     return { ...page, rows: byLag ? rows.sort(byLargestLag) : rows };
   },
 
@@ -82,7 +83,8 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
       .map(({ members, ...facts }) => ({ ...facts, slowest: members.at(-1) ?? null }))
       .reverse();
     const { type, protocol: assignor, coordinator, queue, topology } = group;
-    return { ...rowOf(group), type, assignor, coordinator, queue, topology, rebalances };
+    const trouble = (await troublesOf(ctx, "queue", "streams")).get(group.groupId);
+    return { ...rowOf(group), trouble, type, assignor, coordinator, queue, topology, rebalances };
   },
 
   offsets: async (input, ctx) =>

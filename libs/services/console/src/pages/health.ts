@@ -1,6 +1,6 @@
 // The result of `moldau cluster health`, checked with the user's permissions.
 import { KafkaClientError } from "@moldau/client";
-import type { Health } from "@moldau/console-api";
+import { type Health, withPeriod } from "@moldau/console-api";
 import { checksOfSilentCluster, examineHealth } from "@moldau/inspect";
 import type { UserContext } from "../access/user-context";
 import type { Readers } from "./page";
@@ -22,7 +22,8 @@ async function healthOf({ admin }: UserContext): Promise<Health> {
   const { status, problems, warnings, checks, nodes, partitions } = await examineHealth(admin);
   const [worst, ...rest] = problems;
   const others = [...rest, ...warnings];
-  if (worst !== undefined) return { status, sentence: `${worst[0]!.toUpperCase()}${worst.slice(1)}.`, others, checks };
+  if (worst !== undefined)
+    return { status, sentence: withPeriod(worst[0]!.toUpperCase() + worst.slice(1)), others, checks };
   let inSync = `all ${partitions.toLocaleString("en")} partitions are in sync`;
   if (partitions === 0) inSync = "there are no topics to show";
   else if (partitions === 1) inSync = "the one partition is in sync";

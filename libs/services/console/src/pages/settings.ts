@@ -25,6 +25,14 @@ const sources: Readonly<Record<number, string>> = {
   8: "group",
 };
 
+/** The limits of a tenant that throttle as quotas do, with the keys of those quotas. */
+const TENANT_RATES = [
+  ["produceRate", "producer_byte_rate"],
+  ["consumeRate", "consumer_byte_rate"],
+  ["requestPercentage", "request_percentage"],
+  ["mutationRate", "controller_mutation_rate"],
+] as const;
+
 const resourceInput = Type.Object({ type: stringEnum(["topic", "broker", "group"]), name: nullish(text) });
 const configInput = Type.Object({ key: text, value: nullable(text) });
 const quotaInput = Type.Object({
@@ -78,7 +86,14 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
     const rows = (await admin.describeClientQuotas({})).flatMap(({ entity, quotas }) =>
       Object.entries(quotas).map(([key, value]) => ({ entity, key, value })),
     );
-    return sortedPageOf(input, rows, ({ entity, key }) => [entity.user, entity.clientId, entity.ip, key].join(" "));
+    // Describing quotas and describing tenants need different permissions.
+    const tenants = await tenantsOf(admin).catch((error: unknown) => {
+      if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) return [];
+      throw error;
+    });
+    return sortedPageOf<QuotaRow>(input, [...rows, ...tenantRatesOf(tenants)], ({ tenant, entity, key }) =>
+      [tenant, entity.user, entity.clientId, entity.ip, key].join(" "),
+    );
   },
 
   async tenants(input, { admin }) {
@@ -121,6 +136,17 @@ function tenantsOf(admin: Pick<Admin, "listTenants">): Promise<TenantDescription
     if (hasCode(error, KafkaError.UNSUPPORTED_VERSION)) return [];
     throw error;
   });
+}
+
+function tenantRatesOf(tenants: readonly TenantDescription[]): QuotaRow[] {
+  return tenants
+    .filter(({ isDeleted }) => !isDeleted)
+    .flatMap(({ name: tenant, limits }) =>
+      TENANT_RATES.flatMap(([limit, key]) => {
+        const value = limits[limit];
+        return value === undefined ? [] : { tenant, entity: {}, key, value };
+      }),
+    );
 }
 
 export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "remove-acl"> = {

@@ -1,5 +1,5 @@
 // The stages of the pipeline. A gateway has already applied the user's ACLs to them.
-import type { Owner } from "@moldau/console-api";
+import type { Owner, PipelineStage, Trouble } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
 import { within } from "@moldau/timers";
 import { Type } from "@moldau/validation";
@@ -9,8 +9,9 @@ import { pageOf, type Readers } from "../pages/page";
 import { mergeInstances } from "./merge-instances";
 import { selectStages } from "./select-stages";
 
-/** A list is still useful without its owners, so it does not wait for a process that hangs. */
-const OWNERS_WAIT_MS = 2_000;
+/** A list is still useful without the pipeline, so it does not wait for a process that hangs. */
+const STAGES_WAIT_MS = 2_000;
+const TROUBLED: readonly PipelineStage["state"][] = ["incident", "stuck", "failed"];
 
 const pipelineInput = Type.Object({ topic: Type.Optional(text), q: Type.Optional(text) });
 
@@ -31,13 +32,21 @@ export const pipelineReads: Readers<"pipeline" | "services"> = {
 
 /** Returns the owners, by the name of an internal topic, or the id of an internal group. */
 export async function ownersOf(ctx: UserContext, of: "internalTopics" | "internalGroups"): Promise<Map<string, Owner>> {
-  const { stages = [] } =
-    (await within(
-      OWNERS_WAIT_MS,
-      pipelineOf(ctx).catch(() => undefined),
-      undefined,
-    )) ?? {};
+  const stages = await stagesIfKnown(ctx);
   return new Map(stages.flatMap(({ kind, name, [of]: owned }) => owned.map((each) => [each, { kind, name }] as const)));
+}
+
+/** Returns the troubles of the stages of these kinds, by name. */
+export async function troublesOf(ctx: UserContext, ...kinds: PipelineStage["kind"][]): Promise<Map<string, Trouble>> {
+  const troubled = (await stagesIfKnown(ctx)).filter(
+    ({ kind, state }) => kinds.includes(kind) && TROUBLED.includes(state),
+  );
+  return new Map(troubled.map(({ name, state, problem }) => [name, { state, problem: problem! }]));
+}
+
+async function stagesIfKnown(ctx: UserContext) {
+  const pipeline = pipelineOf(ctx).catch(() => undefined);
+  return (await within(STAGES_WAIT_MS, pipeline, undefined))?.stages ?? [];
 }
 
 /** Only Apache Kafka lacks this call, and the console runs in a node of Moldau. */

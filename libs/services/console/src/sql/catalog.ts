@@ -1,6 +1,7 @@
 import type { QueryRow, QueryTopic } from "@moldau/console-api";
 import type { UserContext } from "../access/user-context";
 import { type Readers, sortedPageOf } from "../pages/page";
+import { troublesOf } from "../pipeline/stages";
 
 /** The response to `GET /graph`. */
 interface Graph {
@@ -36,7 +37,7 @@ export const sqlReads: Readers<"sql-catalog" | "queries"> = {
   },
 
   async queries(input, ctx) {
-    const { sources, queries } = await graphOf(ctx);
+    const [{ sources, queries }, troubles] = await Promise.all([graphOf(ctx), troublesOf(ctx, "query")]);
     const topics = new Map(
       sources.map(({ name, kind, topic }): [string, QueryTopic] => [
         name,
@@ -45,6 +46,7 @@ export const sqlReads: Readers<"sql-catalog" | "queries"> = {
     );
     const rows = queries.map((query) => ({
       ...query,
+      trouble: troubles.get(query.id),
       reads: query.reads.map((name) => topics.get(name)!),
       writes: topics.get(query.writes)!,
     }));

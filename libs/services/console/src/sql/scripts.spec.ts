@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
 import { RESULT_ROWS_MAX, type ScriptEvent } from "@moldau/console-api";
+import { permutationsOf } from "@moldau/e2e-support";
 import { ServiceClient } from "../service-client";
 import { Scripts } from "./scripts";
 
@@ -109,6 +110,21 @@ it("ends a long pull query with a warning, and sends only the last rows of a fas
   expect(pushed.reduce((sum, { count }) => sum + count, 0)).toBe(rows.length);
   expect(Math.max(...pushed.map(({ rows }) => rows.length))).toBe(RESULT_ROWS_MAX);
   expect(rowsOf(pushed).at(-1)!.cells).toEqual(["1999"]);
+});
+
+it("passes on the parts of a live query's response in every order, up to an error", async () => {
+  const lines = {
+    columns: header("`A` INT"),
+    rows: '{"row":{"columns":[1]}}\n',
+    warning: '{"warning":"A record was skipped."}\n',
+    error: '{"errorMessage":{"message":"The topic was deleted."}}\n',
+  };
+  for (const order of permutationsOf(Object.keys(lines) as (keyof typeof lines)[])) {
+    respond = (response) => void response.end(order.map((name) => lines[name]).join(""));
+    const events = await run("SELECT * FROM s EMIT CHANGES;");
+    expect(events.map(({ type }) => type)).toEqual(["statement", ...order.slice(0, order.indexOf("error") + 1)]);
+    expect(events.at(-1)).toEqual({ type: "error", text: "The topic was deleted." });
+  }
 });
 
 it("closes the query and skips the rest of the script when the browser has gone", async () => {

@@ -8,6 +8,7 @@ import { useRead } from "../../state/hooks";
 import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, perSecond, time, UNKNOWN } from "../../text/units";
+import { TroubleBadge, TroubleNotice } from "../pipeline/trouble";
 import { lagOf, RecordProblem, RunButton, shortName } from "./parts";
 
 const taskColumns: Column<TaskRow>[] = [
@@ -84,7 +85,12 @@ function Details({ connector, tab }: { connector: Connector; tab: string | undef
     <>
       <Facts
         of={{
-          State: <RunState of={state} />,
+          State: (
+            <>
+              <RunState of={connector.state} />
+              <TroubleBadge of={connector} />
+            </>
+          ),
           ...(tables && {
             "Tables in sync": `${tables.filter((table) => table.state === "IN_SYNC").length} of ${tables.length}`,
           }),
@@ -95,6 +101,7 @@ function Details({ connector, tab }: { connector: Connector; tab: string | undef
           Restarts: count(connector.restarts),
         }}
       />
+      {state !== "FAILED" && <TroubleNotice of={connector.trouble} />}
       <LastError connector={connector} />
       <Tabs
         base={["connectors", name]}

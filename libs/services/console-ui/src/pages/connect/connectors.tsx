@@ -6,6 +6,7 @@ import { useRead, RunRights } from "../../state/hooks";
 import { href, useRoute } from "../../state/route";
 import { visible } from "../../text/layout";
 import { perSecond } from "../../text/units";
+import { TroubleBadge } from "../pipeline/trouble";
 import { ConnectorPage } from "./connector";
 import { ConnectorForm } from "./form";
 import { lagOf, RunButton, shortName } from "./parts";
@@ -32,7 +33,15 @@ const columns: Column<ConnectorRow>[] = [
       </>
     ),
   },
-  { title: "State", cell: ({ state }) => <RunState of={state} /> },
+  {
+    title: "State",
+    cell: (row) => (
+      <>
+        <RunState of={row.state} />
+        <TroubleBadge of={row} />
+      </>
+    ),
+  },
   { title: "Plug-in", look: "minor", cell: ({ className }) => shortName(className) },
   { title: "Type", look: "minor", cell: ({ type }) => type },
   { title: "Tasks running", look: "number minor", cell: (row) => `${row.runningTaskCount} of ${row.taskCount}` },

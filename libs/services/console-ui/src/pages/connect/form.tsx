@@ -2,7 +2,7 @@ import type { ConnectorConfig, ConnectorKey, DryRun } from "@moldau/console-api"
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { Json, Problem } from "../../parts/basics";
 import { Dialog } from "../../parts/forms";
-import { ApiError, run } from "../../state/api";
+import { ApiError, problemOf, run } from "../../state/api";
 import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { plural } from "../../text/units";
@@ -47,7 +47,7 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
       setConfig(current);
       setStatus({ note: (await work(current)) ?? undefined });
     } catch (error) {
-      setStatus({ error: error as ApiError });
+      setStatus({ error: problemOf(error) });
     }
   };
   // Like `actionOf`, but an invalid configuration shows its errors in the fields instead of running `work`.

@@ -1,4 +1,4 @@
-import type { PipelineStage } from "@moldau/console-api";
+import { type PipelineStage, withPeriod } from "@moldau/console-api";
 import { Badge, Facts } from "../../parts/basics";
 import { Dialog } from "../../parts/forms";
 import { href, setQuery } from "../../state/route";
@@ -21,7 +21,7 @@ export function StageDrawer({ stage }: { stage: PipelineStage }) {
           ...(kind !== "topic" && { Lag: seconds(stage.lagSeconds), Errors: count(stage.errors) }),
         }}
       />
-      {problem && <p class={`notice ${STATE_TONES[state] ?? ""}`}>{visible(problem)}.</p>}
+      {problem && <p class={`notice ${STATE_TONES[state] ?? ""}`}>{withPeriod(visible(problem))}</p>}
       {kind === "topic" && <a href={around(name)}>Focus on what is upstream and downstream ›</a>}
       {page && <a href={page}>Open {titleOf(stage)} ›</a>}
       <Names title="Reads" names={stage.reads} hrefOf={around} />

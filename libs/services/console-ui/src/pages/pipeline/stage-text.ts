@@ -8,6 +8,7 @@ import { byteRate, perSecond } from "../../text/units";
 export const STATE_TONES: Partial<Record<PipelineStage["state"], Tone>> = {
   failed: "bad",
   stuck: "bad",
+  incident: "warn",
   behind: "warn",
 };
 

@@ -1,4 +1,4 @@
-import type { DeadLetter, RecordPlace, Replayed, ReplayRequest } from "@moldau/console-api";
+import { type DeadLetter, type RecordPlace, type Replayed, type ReplayRequest, withPeriod } from "@moldau/console-api";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Await, Link } from "../../parts/basics";
 import { Dialog, Form, useObstacle } from "../../parts/forms";
@@ -139,7 +139,7 @@ export function DeadLetterOrigin({ topic, at, of: letter }: { topic: string; at:
         <p class={`notice ${outcome.sent > 0 ? "good" : "bad"}`} role="status">
           {outcome.sent > 0
             ? "Replayed."
-            : `Not replayed: ${visible(outcome.skippedLetters[0]?.reason ?? "try again")}.`}
+            : `Not replayed: ${withPeriod(visible(outcome.skippedLetters[0]?.reason ?? "try again"))}`}
         </p>
       ) : (
         obstacle === undefined && (

@@ -7,6 +7,7 @@ import { type Column, List } from "../../parts/table";
 import { href, hrefWith, setQuery, useRoute } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, perSecond } from "../../text/units";
+import { TroubleBadge, TroubleNotice } from "../pipeline/trouble";
 import { Sql } from "./editor";
 
 /** The size of a box, in pixels. */
@@ -23,7 +24,15 @@ const columns: Column<QueryRow>[] = [
       </>
     ),
   },
-  { title: "State", cell: ({ state }) => <RunState of={state} /> },
+  {
+    title: "State",
+    cell: (row) => (
+      <>
+        <RunState of={row.state} />
+        <TroubleBadge of={row} />
+      </>
+    ),
+  },
   { title: "Reads", look: "long minor", cell: ({ reads }) => reads.map(({ source }) => source).join(", ") },
   { title: "Writes", look: "long minor", cell: ({ writes }) => writes.source },
   { title: "Failed records", look: "number minor", cell: ({ failedRecords }) => count(failedRecords) },
@@ -101,18 +110,24 @@ function sourcesOf(uses: readonly QueryTopic[], topic: string): string {
   return visible([...new Set(labels)].join(", "));
 }
 
-function QueryDrawer({ query: { id, state, rate, lag, failedRecords, error, statement } }: { query: QueryRow }) {
+function QueryDrawer({ query }: { query: QueryRow }) {
+  const { id, rate, lag, failedRecords, error, trouble, statement } = query;
   return (
     <Dialog look="drawer" title={id} onClose={() => setQuery({ query: undefined })}>
       <Facts
         of={{
-          State: <RunState of={state} />,
+          State: (
+            <>
+              <RunState of={query.state} />
+              <TroubleBadge of={query} />
+            </>
+          ),
           Rate: perSecond(rate),
           Lag: count(lag),
           "Failed records": count(failedRecords),
         }}
       />
-      {error && <p class="notice bad">{visible(error)}</p>}
+      {error ? <p class="notice bad">{visible(error)}</p> : <TroubleNotice of={trouble} />}
       <section class="content" aria-label="Statement">
         <h3>Statement</h3>
         <pre>

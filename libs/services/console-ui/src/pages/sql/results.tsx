@@ -2,7 +2,7 @@ import type { ResultRow } from "@moldau/console-api";
 import { useMemo, useState } from "preact/hooks";
 import { Badge } from "../../parts/basics";
 import { Pager } from "../../parts/table";
-import type { ResultPart, ResultTable, ScriptState } from "../../state/use-script";
+import type { ResultPart, ResultTable, ScriptState } from "../../state/script-state";
 import { visible } from "../../text/layout";
 import { count, plural } from "../../text/units";
 import { Sql } from "./editor";
