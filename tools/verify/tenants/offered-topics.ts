@@ -69,7 +69,7 @@ export class OfferedTopics {
       for (const kind of KINDS) {
         const topic = this.owner.targets[kind].name;
         await this.owner.session.call("tenants", { action: "revoke", owner: OWNER, topic, reader: reader.tenant });
-        await deny(reference, reference.own[kind].name, [ALL]);
+        await deny(this.cluster.admin, reference, reference.own[kind].name, [ALL]);
       }
       findings.push(...(await this.#compare(subject, sides, "revoked")));
       const changes = differencesOf(before, await this.#ownersView());
@@ -140,7 +140,7 @@ export class OfferedTopics {
       const { topicId } = (await side.session.must(ApiKey.CreateTopics, { topics: [created] })).topics[0];
       const topicData = [{ topicId, partitionData: [{ index: 0, records: batchOf(SECRET) }] }];
       await side.session.must(ApiKey.Produce, { acks: -1, timeoutMs: 30_000, topicData });
-      await deny(side, name, [WRITE, DELETE, ALTER, ALTER_CONFIGS, CREATE]);
+      await deny(this.cluster.admin, side, name, [WRITE, DELETE, ALTER, ALTER_CONFIGS, CREATE]);
       return topicId as string;
     });
   }
@@ -200,10 +200,12 @@ function tenantsOf(pair: number): [reader: string, reference: string] {
   return [`reads${100 + pair}`, `holds${100 + pair}`];
 }
 
-async function deny({ tenant, session }: Omit<Side, "own">, resourceName: string, operations: readonly number[]) {
+/** Only the cluster's administrator can deny something to a tenant's administrator. */
+async function deny(admin: Session, { tenant }: Pick<Side, "tenant">, topic: string, operations: readonly number[]) {
+  const resourceName = `${tenant}.${topic}`;
   const acl = { resourceType: 2, resourceName, resourcePatternType: 3, host: "*", permissionType: 2 };
   const creations = operations.map((operation) => ({ ...acl, operation, principal: `User:${tenant}-admin` }));
-  await session.must(ApiKey.CreateAcls, { creations });
+  await admin.must(ApiKey.CreateAcls, { creations });
 }
 
 /** These differ between two tenants of any cluster. */
