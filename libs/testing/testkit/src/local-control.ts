@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { removedVariableProblem } from "@moldau/base";
 import { mergeMetrics, type NodePlan } from "@moldau/host";
 import { applyFiles } from "./actions/apply-files";
 import type { TestClusterOptions } from "./api";
@@ -44,6 +45,8 @@ export class LocalControl implements ClusterControl {
 
   static async start(options: TestClusterOptions, how: { keepsProcessAlive: boolean }): Promise<LocalControl> {
     checkOptions(options);
+    const problem = removedVariableProblem(process.env);
+    if (problem) throw new Error(problem);
     const control = new LocalControl(options, how.keepsProcessAlive);
     try {
       await control.#start();
