@@ -31,7 +31,7 @@ export interface ClusterSecurity {
   readonly credentials: Pick<PeerListeners, "toControllers" | "toBrokers"> | undefined;
   /** Returns what a port requires of peers without a node certificate; undefined if nothing. @throws ConfigError */
   gateOf(port: NodePort, node: Pick<GateParts, "config" | "access" | "observer" | "audit">): PeerGate | undefined;
-  /** Applies the stores that are set at run time. */
+  /** Applies the stores and accounts that are set at run time. */
   follow(config: DynamicConfig): void;
   /** Call it when the metadata name the cluster. From then on certificates for other clusters are rejected, whatever this node's own says. */
   joined(clusterId: string): void;
@@ -69,6 +69,7 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   ]);
   const certificate = certificates === undefined ? undefined : await followedCertificate(certificates, options);
   let clusterId: string | undefined;
+  let current = config;
   const tls: ClusterTls | undefined = certificate && {
     acceptsPlaintext: admin === "anyone",
     connections: certificate.connections,
@@ -89,14 +90,17 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
     protection,
     tls,
     adminTls: typeof admin === "string" ? tls : adminTlsOf(stores.get(admin.stores)!),
-    credentials: calls && credentialsOf(config, calls, stores),
+    credentials: calls && credentialsOf(() => current, calls, stores),
     gateOf({ admits }, node) {
       if (admits === "anyone") return undefined;
       if (admits === "nobody")
         return closedGate("this node accepts no other nodes until it has moldau.cluster.certificates");
       return listenerGate(admits.listeners, { ...node, nodeId, stores, isSecuredAlone, quorumAccount });
     },
-    follow: (dynamic) => followListenerStores(stores, dynamic),
+    follow(dynamic) {
+      current = dynamic;
+      followListenerStores(stores, dynamic);
+    },
     joined: (id) => void (clusterId = id),
     onRefused: refusalLog(log, () => performance.now()),
     close() {
@@ -106,7 +110,11 @@ export async function openClusterSecurity(options: ClusterSecurityOptions): Prom
   };
 }
 
-function credentialsOf(config: Config, calls: ListenerCalls, stores: StoresByListener): ClusterSecurity["credentials"] {
+function credentialsOf(
+  config: () => Config,
+  calls: ListenerCalls,
+  stores: StoresByListener,
+): ClusterSecurity["credentials"] {
   const toControllers = credentialsFor(config, calls.toControllers, stores);
   const toBrokers =
     calls.toBrokers === calls.toControllers ? toControllers : credentialsFor(config, calls.toBrokers, stores);

@@ -9,20 +9,24 @@ import { type StoresByListener, tlsSettingsOfNodes } from "./listener-stores";
 
 export type OwnAccount = ClientLogin & { readonly username: string; readonly password: string };
 
-/** Undefined for a PLAINTEXT listener. */
+/** Undefined for a PLAINTEXT listener. `config` returns the current configuration, so that a new connection has the newest account. */
 export function credentialsFor(
-  config: Config,
+  config: () => Config,
   listener: NodeListener,
   stores: StoresByListener,
 ): ListenerCredentials | undefined {
-  const { protocol, hasLogins } = listenerSecurity(config, listener.name);
+  const { protocol, hasLogins } = listenerSecurity(config(), listener.name);
   if (protocol === "PLAINTEXT") return undefined;
   const own = stores.get(listener.name);
+  const login = () => saslClient(ownAccount(config(), listener), randomBytes(24).toString("base64url"));
   return {
-    tls: own && { stores: own, checksHostName: checksHostName(config, listener.name) },
-    login: hasLogins
-      ? () => saslClient(ownAccount(config, listener), randomBytes(24).toString("base64url"))
-      : undefined,
+    tls: own && {
+      stores: own,
+      get checksHostName() {
+        return checksHostName(config(), listener.name);
+      },
+    },
+    login: hasLogins ? login : undefined,
   };
 }
 
