@@ -2,19 +2,17 @@
 // start scripts do. Explicit settings take precedence. Source: libkafka.sh in bitnami/containers, docker/examples in
 // apache/kafka.
 
-import { brokerConfigDefinitions, splitList } from "@moldau/config-keys";
+import { splitList } from "@moldau/config-keys";
 import type { ImageSetup } from "./image-setup";
 
 export const INITIAL_CONTROLLERS = "KAFKA_INITIAL_CONTROLLERS";
 const FORMAT_ARGS = "STORAGE_FORMAT_ARGS";
 const BOOTSTRAP = "controller.quorum.bootstrap.servers";
-const PROTOCOLS = "listener.security.protocol.map";
 
 export function applyImageQuorum(setup: ImageSetup): void {
   if (!splitList(setup.value("process.roles") ?? "").includes("controller")) return;
   applyInitialControllers(setup);
   applyStandalone(setup);
-  applyDefaultProtocol(setup);
 }
 
 /**
@@ -44,19 +42,6 @@ function applyStandalone(setup: ImageSetup): void {
   const listener = splitList(setup.value("listeners") ?? "").find((item) => item.toUpperCase().startsWith(`${name}:`));
   const port = /:(\d+)$/.exec(listener ?? "")?.[1];
   if (port !== undefined) setup.setDefault(BOOTSTRAP, `localhost:${port}`, "KAFKA_CFG_PROCESS_ROLES");
-}
-
-/**
- * Adds a protocol map for a controller that has none. The separate controllers in the examples of apache/kafka have no
- * protocol map, which means PLAINTEXT. An explicit map lets such a node start without certificates, with the usual warning.
- */
-function applyDefaultProtocol(setup: ImageSetup): void {
-  if (setup.env["KAFKA_PROCESS_ROLES"]?.trim() !== "controller") return;
-  const names = controllerListeners(setup);
-  const defaults = splitList(brokerConfigDefinitions.get(PROTOCOLS)!.default!);
-  const isMapped = (name: string) => defaults.some((item) => item.startsWith(`${name}:`));
-  if (names.length === 0 || names.some(isMapped)) return;
-  setup.setDefault(PROTOCOLS, [...defaults, ...names.map((name) => `${name}:PLAINTEXT`)].join(), "KAFKA_PROCESS_ROLES");
 }
 
 function controllerListeners(setup: ImageSetup): string[] {

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { loadConfig, mountedJaasFile } from "../index";
+import { listenerSecurity, loadConfig, mountedJaasFile } from "../index";
 import { applyImageSecrets } from "./image-secrets";
 import { ImageSetup } from "./image-setup";
 
@@ -62,7 +62,7 @@ describe("apache/kafka and cp-kafka", () => {
       KAFKA_LISTENERS: "CONTROLLER://:9093",
       KAFKA_CONTROLLER_LISTENER_NAMES: "CONTROLLER",
     };
-    expect(given(env)["listener.security.protocol.map"]).toContain("CONTROLLER:PLAINTEXT");
+    expect(listenerSecurity(loadConfig({ env }), "CONTROLLER").protocol).toBe("PLAINTEXT");
   });
 
   it("a new cluster takes any id, which a new broker does not insist on", () => {

@@ -86,6 +86,14 @@ export class Accounts {
       .findLast((mechanism) => among.includes(mechanism));
   }
 
+  /** Checks a PLAIN password against the `configured` accounts only. Returns the reason for a rejection, or undefined. */
+  checkConfigured(user: string, password: string, configured: ReadonlyMap<string, string>): string | undefined {
+    const expected = configured.get(user);
+    const isRight = isSame(this.keyedHash(password), this.keyedHash(expected ?? ""));
+    if (expected === undefined) return "no such user";
+    return isRight ? undefined : "wrong password";
+  }
+
   /**
    * Checks a PLAIN password against the `configured` accounts, and then against the SCRAM credentials. Returns the reason
    * for a rejection, or undefined if the password is right. An unknown user is checked against a decoy, so that the response
@@ -97,11 +105,10 @@ export class Accounts {
     configured: ReadonlyMap<string, string>,
     host: string,
   ): Promise<string | undefined> {
+    if (this.checkConfigured(user, password, configured) === undefined) return undefined;
     const proof = this.keyedHash(password);
-    const expected = configured.get(user);
-    if (isSame(proof, this.keyedHash(expected ?? "")) && expected !== undefined) return undefined;
     const stored = this.credentialsOf(user);
-    const isKnown = expected !== undefined || stored !== undefined;
+    const isKnown = configured.has(user) || stored !== undefined;
     const rejection = isKnown ? "wrong password" : "no such user";
     // Without any SCRAM account, the response time cannot reveal a user, so no hash has to be computed.
     if (stored === undefined && this.sources.image().scramCredentials.size === 0) return rejection;

@@ -14,10 +14,11 @@ import {
   readJaas,
   type TokenRules,
 } from "@moldau/sasl";
+import { interBrokerListenerOf, isForControllers, parseListeners } from "../parse-listeners";
 import { modulesOf } from "./java-options";
 
 export interface LoginSources {
-  readonly config: Pick<Config, "string" | "text" | "isSet">;
+  readonly config: Pick<Config, "string" | "text" | "isSet" | "list">;
   readonly listener: string;
   /** The sections of the file that KAFKA_OPTS names. Only PLAIN reads it: the variable may be meant for a client. */
   readonly loginFile: () => ReadonlyMap<string, readonly JaasModule[]>;
@@ -89,6 +90,19 @@ export class LoginSettings {
       this.configured = { text, accounts: this.readAccounts(text) };
     }
     return this.configured.accounts;
+  }
+
+  /**
+   * Whether PLAIN ignores the SCRAM accounts, as it always does in Kafka. That matters at a listener that is meant for nodes, and whose
+   * JAAS accounts are the only way in: every user of the clients' listeners could otherwise enter there.
+   */
+  protected get hasOnlyPlainAccounts(): boolean {
+    const { config, listener } = this.sources;
+    if (this.mechanisms.some((each) => each.startsWith("SCRAM")) || this.plainAccounts().size === 0) return false;
+    if (isForControllers(config, listener)) return true;
+    const names = parseListeners("listeners", config.list("listeners")).map(({ name }) => name);
+    const hasOthers = names.some((name) => name !== listener && name !== "RPC" && !isForControllers(config, name));
+    return hasOthers && listener === interBrokerListenerOf(config);
   }
 
   private readAccounts(text: string | undefined): ReadonlyMap<string, string> {

@@ -9,13 +9,14 @@ import { clusterTls } from "../testing/certificates";
 let authority: CertificateAndKey;
 let admin: AdminServer;
 
-async function start(isGuarded: boolean | undefined, tls: ClusterTls): Promise<void> {
+async function start(isGuarded: boolean | undefined, tls: ClusterTls | undefined): Promise<void> {
   const source = { notReady: () => [], metrics: async () => "up 1\n", traces: async () => [] };
   admin = await startAdminServer({
     host: "127.0.0.1",
     port: 0,
     source,
     tls,
+    servesOnlyProbes: tls === undefined,
     ...(isGuarded !== undefined && { isGuarded }),
   });
 }
@@ -61,6 +62,12 @@ it("beyond loopback, answers probes to everybody and the rest to processes of th
     expect(await get(path, neighbour)).toMatch(/^403 .*is for cluster theirs/);
     for (const context of [gateway, monitor]) expect(await get(path, context)).toMatch(/^200 /);
   }
+});
+
+it("serves only probes on a secured node that cannot check certificates", async () => {
+  await start(true, undefined);
+  expect(await get("/readyz")).toMatch(/^200 /);
+  expect(await get("/traces")).toMatch(/^403 .*moldau.cluster.certificates/);
 });
 
 it("is open while a cluster changes over, and on loopback", async () => {

@@ -2,7 +2,6 @@
 // authenticates a client, and then requires ClusterAction, as Kafka does for the requests between its nodes.
 import { randomBytes } from "node:crypto";
 import { type Config, listenerSecurity } from "@moldau/config";
-import { emptyImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { PeerGate, ProvenPeer } from "@moldau/rpc";
 import {
@@ -121,8 +120,7 @@ function permissionProblem(access: Access, principal: string, address: string): 
 
 /** SASL for nodes. Unlike for clients, PLAIN has only the accounts of the configuration, and there are no tokens of any kind. */
 class NodeLogins extends LoginSettings {
-  private readonly scramAccounts: Accounts;
-  private readonly configuredAccounts: Accounts;
+  private readonly accounts: Accounts;
   private own: { readonly key: string; readonly account: Promise<ScramAccount> } | undefined;
 
   constructor(
@@ -130,10 +128,13 @@ class NodeLogins extends LoginSettings {
     private readonly parts: GateParts,
   ) {
     super({ config: parts.config, listener, loginFile: () => readLoginFile(process.env) });
-    const sources = { tokenSecret: () => undefined, nowMs: Date.now, hashing: new PasswordHashing() };
-    const empty = emptyImage();
-    this.scramAccounts = new Accounts({ ...sources, image: () => parts.observer.image });
-    this.configuredAccounts = new Accounts({ ...sources, image: () => empty });
+    const image = () => parts.observer.image;
+    this.accounts = new Accounts({
+      image,
+      tokenSecret: () => undefined,
+      nowMs: Date.now,
+      hashing: new PasswordHashing(),
+    });
   }
 
   get failureDelayMs(): number {
@@ -147,20 +148,18 @@ class NodeLogins extends LoginSettings {
       return `listener ${this.listener} does not enable the peer's SASL mechanism; nodes can use: ${enabled.join(", ") || "none"}`;
     const server =
       mechanism === "PLAIN"
-        ? plainServer((user, password) =>
-            this.configuredAccounts.checkPassword(user, password, this.plainAccounts(), address),
-          )
+        ? plainServer((user, password) => this.accounts.checkConfigured(user, password, this.plainAccounts()))
         : scramServer({
             mechanism,
             nonce: randomBytes(24).toString("base64url"),
             find: (user, isToken) =>
-              this.ownScramAccount(mechanism, user) ?? this.scramAccounts.forScram(mechanism, user, isToken, address),
+              this.ownScramAccount(mechanism, user) ?? this.accounts.forScram(mechanism, user, isToken, address),
           });
     return { mechanism, next: async (response) => this.audited(await server.next(response), mechanism, address) };
   }
 
   isRevoked({ mechanism, account }: NonNullable<ProvenPeer["login"]>): boolean {
-    if (mechanism !== "PLAIN") return this.parts.observer.caughtUp && !this.scramAccounts.exists(account);
+    if (mechanism !== "PLAIN") return this.parts.observer.caughtUp && !this.accounts.exists(account);
     try {
       return !this.plainAccounts().has(account.user);
     } catch {

@@ -17,7 +17,8 @@ function open(settings: Record<string, string>, changed: Record<string, string> 
   return new ListenerLogins({
     config,
     listener: "SASL_PLAINTEXT",
-    accounts: {} as Accounts,
+    // Every password is that of a SCRAM account, and none is in the configuration.
+    accounts: { checkPassword: () => undefined, checkConfigured: () => "no such user" } as unknown as Accounts,
     loginFile: () => new Map(),
     keysAt(url) {
       expect(url).toBe(KEYS["sasl.oauthbearer.jwks.endpoint.url"]);
@@ -41,6 +42,25 @@ it.each([
   ["sasl.oauthbearer.expected.issuer", { ...KEYS, ...AUDIENCE, ...ANY_AUDIENCE }],
 ])("a listener takes no tokens without %s", (key, settings) => {
   expect(() => open(settings)).toThrow(key);
+});
+
+it.each([
+  ["a listener for clients", {}, "accepted"],
+  ["the inter-broker listener", { "inter.broker.listener.name": "SASL_PLAINTEXT" }, "refused"],
+  ["the controller listener", { "controller.listener.names": "SASL_PLAINTEXT" }, "refused"],
+  [
+    "one that also has SCRAM",
+    { "controller.listener.names": "SASL_PLAINTEXT", "sasl.enabled.mechanisms": "PLAIN,SCRAM-SHA-512" },
+    "accepted",
+  ],
+])("PLAIN with the password of a SCRAM account at %s", async (_, settings, state) => {
+  const logins = open({
+    listeners: "SASL_PLAINTEXT://localhost:9092,PLAINTEXT://localhost:9093",
+    "sasl.enabled.mechanisms": "PLAIN",
+    "listener.name.sasl_plaintext.plain.sasl.jaas.config": 'PlainLoginModule required user_node="secret";',
+    ...settings,
+  });
+  expect(await logins.begin("PLAIN", "127.0.0.1").next(Buffer.from("\0ann\0tea"))).toMatchObject({ state });
 });
 
 it("refuses unsigned tokens, those of other issuers and those for others", async () => {

@@ -33,7 +33,11 @@ export class ListenerLogins extends LoginSettings {
     const { accounts } = this.options;
     switch (mechanism) {
       case "PLAIN":
-        return plainServer((user, password) => accounts.checkPassword(user, password, this.plainAccounts(), host));
+        return plainServer((user, password) =>
+          this.hasOnlyPlainAccounts
+            ? accounts.checkConfigured(user, password, this.plainAccounts())
+            : accounts.checkPassword(user, password, this.plainAccounts(), host),
+        );
       case "OAUTHBEARER":
         return oauthServer((token) => this.checkToken(token));
       default:
