@@ -63,8 +63,6 @@ export class KafkaNodes {
       "inter.broker.listener.name": "BROKER",
       "controller.quorum.voters": this.voters,
       "log.dirs": join(this.directory, String(id)),
-      // The last nodes to stop have no quorum, and would wait for one.
-      "moldau.shutdown.timeout.ms": "500",
       ...settings,
     };
     const config = nodeOfKafka(loadConfig({ overrides: new Map(Object.entries(file)) }));
@@ -94,8 +92,13 @@ export class KafkaNodes {
   }
 
   async stop(): Promise<void> {
-    // Brokers stop first, because their controlled shutdown needs a controller.
-    for (const { host } of this.nodes.toReversed()) await host.stop();
+    // A controlled shutdown needs a quorum, so the other nodes stop first, and then all controllers together.
+    for (const isVoter of [false, true]) {
+      const group = this.nodes.filter(
+        ({ id }) => this.voters.split(",").some((each) => each.startsWith(`${id}@`)) === isVoter,
+      );
+      await Promise.all(group.map(({ host }) => host.stop()));
+    }
     rmSync(this.directory, { recursive: true, force: true });
   }
 }

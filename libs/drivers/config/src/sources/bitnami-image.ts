@@ -134,7 +134,8 @@ function configureSasl(setup: ImageSetup): void {
     if (isOfControllers) accounts = controllers;
     else if (isOfBrokers) accounts = [...clients, ...brokers];
     if (jaasFile !== undefined) continue;
-    const own = isOfControllers ? controllers[0] : isOfBrokers ? brokers[0] : undefined;
+    const ofBrokers = isOfBrokers ? brokers[0] : undefined;
+    const own = isOfControllers ? controllers[0] : ofBrokers;
     const mechanism = isOfControllers ? controllerMechanism : brokerMechanism;
     const set = (name: string, module: string) =>
       setup.setDefault(`${prefix}${name.toLowerCase()}.sasl.jaas.config`, module, "KAFKA_CLIENT_USERS");

@@ -165,7 +165,8 @@ function withListeners(
   const clients = listenersOf(config).filter(({ name }) => name !== "RPC" && !isForControllers(config, name));
   const named = clients.find(({ name }) => name === interBrokerListenerOf(config)) ?? clients[0];
   // A node that is only a controller has no inter-broker listener.
-  const interBroker = !isControllerPort ? shared : hasRole(config, "broker") ? named : undefined;
+  const besideController = hasRole(config, "broker") ? named : undefined;
+  const interBroker = isControllerPort ? besideController : shared;
   const calls = callsOf(config, interBroker?.name, hasRole(config, "controller") ? shared.name : undefined);
   const { toControllers, toBrokers } = calls;
   const ports: NodePort[] =
@@ -208,8 +209,8 @@ function controllerPortOf(
   const hasSameStores =
     protocols === "SSL,SSL" && storesOf(config, controller.name) === storesOf(config, interBroker.name);
   // With ACLs, a certificate may have different principals at the two listeners.
-  const isAsStrict =
-    protocols === "PLAINTEXT,PLAINTEXT" || (!hasAuthorizer(config) && (hasSameStores || protocols === "SSL,PLAINTEXT"));
+  const hasStrictTls = !hasAuthorizer(config) && (hasSameStores || protocols === "SSL,PLAINTEXT");
+  const isAsStrict = hasStrictTls || protocols === "PLAINTEXT,PLAINTEXT";
   const mayServeEverything = isAsStrict && (isLoopback(controller.host) || !isLoopback(interBroker.host));
   const listeners = mayServeEverything ? [controller.name, interBroker.name] : [controller.name];
   return { ...port, mayServeEverything, admits: { listeners } };

@@ -2,6 +2,7 @@
 // the TLS handshake and the SASL login if the listener has them, and then the gate's admission. Its next bytes say what it is for.
 import type { Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
+import { timerMs } from "@moldau/base";
 import { remoteAddressOf } from "@moldau/net";
 import { peerOf } from "../connections/peer-of";
 import { sortConnection, type Sorted } from "../connections/sort-connections";
@@ -46,7 +47,7 @@ export function gatedConnections(
       loggingIn.delete(oldest.destroy());
     }
     const peer = peerOf(socket);
-    const timer = setTimeout(() => below.destroy(), HANDSHAKE_MS + logins.failureDelayMs).unref();
+    const timer = setTimeout(() => below.destroy(), timerMs(HANDSHAKE_MS + logins.failureDelayMs)).unref();
     const end = (): void => {
       clearTimeout(timer);
       loggingIn.delete(below);

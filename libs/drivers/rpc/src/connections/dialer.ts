@@ -40,7 +40,7 @@ const END_MS = 500;
  */
 export class Dialer {
   private timeoutMs: number;
-  /** With `triesPlaintext`: whether the next connection is in plaintext. Each rejection changes that. */
+  /** Whether the next connection is in plaintext, if the credentials have `triesPlaintext`. Each rejection changes that. */
   private isPlaintextTurn: boolean;
   /** The current connection, and earlier ones that still answer their last calls. */
   private readonly connections = new Map<Socket, ReceiveActivity>();
