@@ -1,18 +1,20 @@
-# Each role in containers of its own, with its own image. docs/deploy-roles.md builds the images, and walks through it.
-# The cluster has no authentication, so it publishes no ports; clients run in the service `client`.
+# A secured cluster with each role in containers of its own. docs/operations/roles.md builds the images, and walks through it.
+# The service `init` writes a folder for each node into ./cluster, and each container mounts only its own folder.
 name: moldau-roles
 
-x-settings: &settings
-  MOLDAU_CONTROLLER_QUORUM_VOTERS: 101@controller-1:19092,102@controller-2:19092,103@controller-3:19092
-  MOLDAU_LISTENERS: RPC://:19092
-  MOLDAU_CLUSTER_INSECURE: "true"
-  OTEL_EXPORTER_OTLP_ENDPOINT: http://collector:4318
-
-x-node: &node
+x-container: &container
   pull_policy: never
+  # The folders are private, so the containers run as their owner.
+  user: ${OWNER:?write your user id and group id into the file .env, such as OWNER=1000:1000}
   read_only: true
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+
+x-node: &node
+  <<: *container
+  command: [/node]
+  environment: &environment
+    OTEL_EXPORTER_OTLP_ENDPOINT: http://collector:4318
   restart: unless-stopped
   # A node hands over its work before it stops.
   stop_grace_period: 1m
@@ -21,75 +23,69 @@ x-controller: &controller
   <<: *node
   image: moldau-roles-controller
 
-x-controller-settings: &controller-settings
-  <<: *settings
-  MOLDAU_METADATA_LOG_DIR: /var/lib/moldau/metadata
-  MOLDAU_DEFAULT_REPLICATION_FACTOR: 3
-  MOLDAU_MIN_INSYNC_REPLICAS: 2
-
 x-broker: &broker
   <<: *node
   image: moldau-roles-broker
 
-x-broker-settings: &broker-settings
-  <<: *settings
-  MOLDAU_LOG_DIRS: /var/lib/moldau/data
-  MOLDAU_MIN_INSYNC_REPLICAS: 2
+# Without create_host_path, a start before `init` fails, and leaves no empty folders behind.
+x-folder: &folder { type: bind, target: /node, bind: { create_host_path: false } }
 
 services:
-  # Controllers and brokers have state, so each has an id, a host name and a volume.
+  init:
+    <<: *container
+    image: moldau-roles-moldau
+    profiles: [init]
+    network_mode: none
+    working_dir: /work
+    volumes: [".:/work"]
+    command: >
+      init --no-profile --controllers controller-1,controller-2,controller-3 --brokers broker-1,broker-2,broker-3
+      --coordinators coordinator --gateways gateway
+
   controller-1:
     <<: *controller
-    hostname: controller-1
-    environment: { <<: *controller-settings, MOLDAU_NODE_ID: 101 }
-    volumes: ["controller-1:/var/lib/moldau"]
+    volumes: [{ <<: *folder, source: ./cluster/controller-101 }]
   controller-2:
     <<: *controller
-    hostname: controller-2
-    environment: { <<: *controller-settings, MOLDAU_NODE_ID: 102 }
-    volumes: ["controller-2:/var/lib/moldau"]
+    volumes: [{ <<: *folder, source: ./cluster/controller-102 }]
   controller-3:
     <<: *controller
-    hostname: controller-3
-    environment: { <<: *controller-settings, MOLDAU_NODE_ID: 103 }
-    volumes: ["controller-3:/var/lib/moldau"]
+    volumes: [{ <<: *folder, source: ./cluster/controller-103 }]
 
   broker-1:
     <<: *broker
-    hostname: broker-1
-    environment: { <<: *broker-settings, MOLDAU_NODE_ID: 1 }
-    volumes: ["broker-1:/var/lib/moldau"]
+    volumes: [{ <<: *folder, source: ./cluster/broker-1 }]
   broker-2:
     <<: *broker
-    hostname: broker-2
-    environment: { <<: *broker-settings, MOLDAU_NODE_ID: 2 }
-    volumes: ["broker-2:/var/lib/moldau"]
+    volumes: [{ <<: *folder, source: ./cluster/broker-2 }]
   broker-3:
     <<: *broker
-    hostname: broker-3
-    environment: { <<: *broker-settings, MOLDAU_NODE_ID: 3 }
-    volumes: ["broker-3:/var/lib/moldau"]
+    volumes: [{ <<: *folder, source: ./cluster/broker-3 }]
 
-  # Coordinators and gateways store nothing and need no id, so --scale can add them.
+  # Coordinators and gateways store nothing and need no id, so --scale can start more of them from one folder. Other nodes reach
+  # each container by its own host name, and clients reach any gateway by the name of the service, as through a load balancer.
   coordinator:
     <<: *node
     image: moldau-roles-coordinator
-    environment: *settings
+    environment: { <<: *environment, MOLDAU_ADVERTISED_LISTENERS: "RPC://:19092" }
+    volumes: [{ <<: *folder, source: ./cluster/coordinator-1, read_only: true }]
   gateway:
     <<: *node
     image: moldau-roles-gateway
-    environment: { <<: *settings, MOLDAU_LISTENERS: "PLAINTEXT://:9092,RPC://:19092" }
+    environment: { <<: *environment, MOLDAU_ADVERTISED_LISTENERS: "SASL_SSL://gateway:9092,RPC://:19092" }
+    volumes: [{ <<: *folder, source: ./cluster/gateway-1, read_only: true }]
 
   collector:
     image: otel/opentelemetry-collector:0.165.0
     volumes: ["./collector.yaml:/etc/otelcol/config.yaml:ro"]
 
-  # The moldau command: docker compose run --rm client topic list
+  # The moldau command, as the administrator: docker compose run --rm client topic list
   client: &client
+    <<: *container
     image: moldau-roles-moldau
-    pull_policy: never
     profiles: [clients]
-    environment: { MOLDAU_BOOTSTRAP: "gateway:9092", MOLDAU_ADMIN: "gateway:9644" }
+    environment: { XDG_CONFIG_HOME: /config, MOLDAU_PROFILE: client }
+    volumes: [{ <<: *folder, source: ./cluster/admin, target: /config/moldau/profiles, read_only: true }]
   # It sends the numbers from 0 on.
   producer:
     <<: *client
@@ -99,11 +95,3 @@ services:
   consumer:
     <<: *client
     command: consume orders --group billing
-
-volumes:
-  controller-1:
-  controller-2:
-  controller-3:
-  broker-1:
-  broker-2:
-  broker-3:

@@ -16,6 +16,7 @@ const local = ["up", "status", "down"];
 const server = [
   ...local,
   "server",
+  "init",
   "cert",
   "import",
   "log",

@@ -3,10 +3,12 @@ import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { ADMIN_PORT_KEYS } from "@moldau/admin-kit";
 import { createAuthority, issueCertificate } from "@moldau/tls";
-import { readSpans } from "./traces/read-spans";
+import { adminPortsOf } from "./admin-port";
+import { spanReader } from "./traces/read-spans";
 
-it("shows the certificate in MOLDAU_ADMIN_CERTIFICATES, and trusts only its authority", async () => {
+it("shows the certificate in MOLDAU_ADMIN_CERTIFICATES or the profile, and trusts only its authority", async () => {
   const folder = mkdtempSync(join(tmpdir(), "moldau-admin-"));
   const authority = await createAuthority("cluster");
   const own = await issueCertificate(authority, { subject: "monitor" });
@@ -19,7 +21,8 @@ it("shows the certificate in MOLDAU_ADMIN_CERTIFICATES, and trusts only its auth
   };
   const servers = [await serve(authority), await serve(await createAuthority("other"))] as const;
   try {
-    process.env.MOLDAU_ADMIN_CERTIFICATES = folder;
+    const ports = adminPortsOf(new Map(), { MOLDAU_ADMIN_CERTIFICATES: folder });
+    const readSpans = (addresses: string[], query: object) => spanReader(ports, addresses)(query);
     await expect(readSpans([servers[0].address], {})).rejects.toThrow("moldau cert monitor");
     for (const [name, text] of [
       ["ca.crt", authority.certificate],
@@ -30,8 +33,22 @@ it("shows the certificate in MOLDAU_ADMIN_CERTIFICATES, and trusts only its auth
     }
     expect(await readSpans([servers[0].address], {})).toEqual([]);
     await expect(readSpans([servers[1].address], {})).rejects.toThrow("no response from the admin port");
+
+    const ofProfile = (...addresses: string[]) => {
+      const { servers: list, ca, certificate, key } = ADMIN_PORT_KEYS;
+      const profile = {
+        [list]: addresses.join(),
+        [ca]: authority.certificate,
+        [certificate]: own.certificate,
+        [key]: own.key,
+      };
+      return spanReader(adminPortsOf(new Map(Object.entries(profile)), {}), undefined)({});
+    };
+    expect(await ofProfile(servers[1].address, servers[0].address)).toEqual([]);
+    await expect(ofProfile(servers[1].address)).rejects.toThrow(
+      `no response from the admin port ${servers[1].address}`,
+    );
   } finally {
-    delete process.env.MOLDAU_ADMIN_CERTIFICATES;
     for (const server of servers) server.close();
     rmSync(folder, { recursive: true });
   }

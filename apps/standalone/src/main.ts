@@ -43,6 +43,8 @@ runMain("moldau", () => {
         nowMs: () => performance.now(),
         seedQuorum,
       });
+    case "init":
+      return import("./init/init-command.js").then(({ initCommand }) => initCommand(args));
     case "cert":
       return certCommand(args);
     case "log":
@@ -63,7 +65,7 @@ runMain("moldau", () => {
       });
     default:
       throw new UsageError(
-        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, server, cert, import, log, bucket, recover-quorum, kafka-dump-log and kafka-storage; see moldau --help`,
+        `${command ?? "(nothing)"}: unknown command; this program has up, status, down, init, server, cert, import, log, bucket, recover-quorum, kafka-dump-log and kafka-storage; see moldau --help`,
       );
   }
 });

@@ -60,6 +60,7 @@ export const suites = {
       run: ["tools/verify/chaos/run.mjs", "--upgrade"],
       about: "a rolling upgrade from the last release and a rollback, under load",
     },
+    roles: suite("roles", "a secured cluster from moldau init on ten network namespaces (root)"),
     "how-to": suite("how-to", "the commands of docs/how-to against real processes"),
     apply: suite("apply", "moldau apply, diff and export against a secured cluster and Apache Kafka"),
     backup: suite("backup-test", "backup and restore, also killed halfway (MinIO)"),

@@ -6,6 +6,7 @@ import type { Command } from "commander";
 import { createProgram } from "../../../apps/cli/src/program";
 import { allRoles } from "../../../apps/standalone/src/all-roles";
 import { certCommand } from "../../../apps/standalone/src/cert/cert-command";
+import { initCommand } from "../../../apps/standalone/src/init/init-command";
 import { bucketCommand } from "../../../apps/standalone/src/offline/bucket-command";
 import { logCommand } from "../../../apps/standalone/src/offline/log-command";
 import { recoverQuorumCommand } from "../../../apps/standalone/src/offline/recover-quorum-command";
@@ -28,6 +29,7 @@ const serverPrograms: Readonly<Record<string, ServerProgram>> = {
   down: { run: downCommand },
   "test-cluster": { run: testClusterCommand },
   server: { run: (args) => serverCommand(args, { program: "moldau server", roles: allRoles, defaultRoles: [] }) },
+  init: { run: initCommand },
   cert: { run: certCommand },
   import: { run: parseImportArguments },
   log: { run: logCommand, subcommands: ["dump", "export-metadata"] },

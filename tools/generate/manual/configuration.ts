@@ -129,7 +129,7 @@ $ moldau config describe broker 1
 
 ## Which node needs a key
 
-Each node reads only its own configuration. The column "Read by" lists the [roles](../concepts/overview.md#roles) that read a key; set the key on every node that has one of these roles.
+Each node reads only its own configuration, unless it [takes settings from the controllers](../operations/roles.md#settings). The column "Read by" lists the [roles](../concepts/overview.md#roles) that read a key; set the key on every node that has one of these roles.
 At startup, a node logs a warning for each key that only other roles read. If all nodes share one file, \`moldau server --shared-config\` disables these warnings.
 
 A dynamic value overrides the file. The node logs a warning when the two values differ; a controller logs it only while it is the active controller.
@@ -140,7 +140,7 @@ Change it with \`moldau config set broker all min.insync.replicas=2\`.
 ## Files and variables of Apache Kafka
 
 Properties files follow Java's rules: \`\\\` continues a line or starts an escape sequence, so Windows paths need \`/\` or \`\\\\\`. A file can be encoded in UTF-8, Latin-1, or UTF-16 with a
-byte order mark. \`~\` at the start of a path is the home directory. \`config.providers\` supports Kafka's providers for environment variables (\`\${env:NAME}\`), files and directories,
+byte order mark. \`~\` at the start of a path is the home directory, and \`\${config.dir}\` is the file's directory. \`config.providers\` supports Kafka's providers for environment variables (\`\${env:NAME}\`), files and directories,
 including their parameters \`allowlist.pattern\` and \`allowed.paths\`. YAML files can use anchors, aliases and merge keys.
 In \`log.dirs\`, write a directory whose name contains a comma as a URL: \`file:///srv/a%2Cb\`.
 

@@ -1,7 +1,7 @@
-// A secured cluster of separate processes, from the commands and files of docs/operations/roles.md.
+// A secured cluster of separate processes, from the folders of `moldau init`.
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { ClientOptions } from "@moldau/client";
 import { freePort, launcher, Program, ServerNode } from "../../support/cluster";
 import { temporaryFolder } from "../../support/suites";
@@ -10,7 +10,6 @@ export const BROKER_IDS = [1, 2, 3];
 export const PASSWORD = "tea-at-five";
 export const PATIENCE = { timeoutMs: 120_000, intervalMs: 500 };
 const CONTROLLER_ID = 101;
-const manual = readFileSync(join(__dirname, "../../../docs/operations/roles.md"), "utf8");
 
 type Keys = Readonly<Record<string, string | number>>;
 
@@ -22,29 +21,19 @@ export const bootstrapOf = (nodes: readonly Pick<Node, "port">[]): string =>
 
 export class Site {
   readonly folder = temporaryFolder("gateways");
-  readonly caFile = join(this.folder, "certs/ca.crt");
+  readonly caFile = join(this.folder, "cluster/ca.crt");
   /** The first gateway of the default pool, which stays until the end. */
   gateway!: Node;
   coordinator!: Node;
   private readonly programs: Program[] = [];
-  /** By node id, or else by role, or `server`. */
-  private readonly certificates = new Map<string, string>();
   private controllerPort = 0;
 
   /** All nodes get these keys in addition. */
   constructor(private readonly keys: Keys = {}) {}
 
   async open(): Promise<void> {
-    for (const [, line] of manual.matchAll(/^moldau (cert .*)$/gm)) {
-      const args = line!.replace("'*.gateways.example'", "127.0.0.1").split(" ");
-      const program = this.run(args);
-      assert.equal(await program.ended, 0, program.output);
-      const names = args[1] === "server" ? ["server"] : args.slice(args.includes("any") ? -1 : 2);
-      for (const [i, path] of program.output.match(/^certs.(?:node|any|server)[^\s:]*/gm)!.entries())
-        this.certificates.set(names[i]!, resolve(this.folder, path));
-    }
-    mkdirSync(join(this.folder, "users"));
-    writeFileSync(join(this.folder, "users/admin"), PASSWORD);
+    const hosts = ["controllers", "coordinators", "gateways"].map((role) => `--${role}=127.0.0.1`);
+    await this.succeed("init", "--no-profile", ...hosts, "--brokers", ...BROKER_IDS.map((id) => `127.0.0.${id}`));
     this.controllerPort = await freePort();
     [this.gateway, this.coordinator] = await Promise.all([
       this.start("gateway"),
@@ -52,44 +41,36 @@ export class Site {
       this.start("controller", { "node.id": CONTROLLER_ID }),
       ...BROKER_IDS.map((id) => this.start("broker", { "node.id": id })),
     ]);
+    writeFileSync(join(this.folder, "password"), PASSWORD);
+    const asAdministrator = [
+      "--command-config=cluster/admin/client.properties",
+      `--bootstrap=${bootstrapOf([this.gateway])}`,
+    ];
+    await this.succeed("user", "passwd", "admin", "--password-file=password", ...asAdministrator);
   }
 
-  /** `isReachable: false` omits a gateway's RPC listener. */
+  /** Starts a node from its folder, on free ports. `isReachable: false` omits a gateway's RPC listener. */
   async start(role: string, keys: Keys = {}, { isReachable = true } = {}): Promise<Node> {
     const [port, adminPort, rpcPort] = await Promise.all([freePort(BROKER_IDS), freePort(), freePort()]);
-    const file = join(this.folder, `${role}-${port}.properties`);
-    const config = new RegExp(`^process.roles=${role}\n[^\`]*`, "m")
-      .exec(manual)![0]
-      .replace(/voters=.*/, `voters=${CONTROLLER_ID}@127.0.0.1:${this.controllerPort}`)
-      .replace(
-        /(?<name>,?RPC:..):19092/,
-        isReachable ? `$<name>127.0.0.1:${role === "controller" ? this.controllerPort : rpcPort}` : "",
-      )
-      .replace("//:9092", `//127.0.0.1:${port}`)
-      .replace("=:9644", `=127.0.0.1:${adminPort}`)
-      .replace("/etc/moldau/node", this.certificates.get(String(keys["node.id"] ?? role))!)
-      .replace("/etc/moldau/server", this.certificates.get("server")!)
-      .replace("/etc/moldau", this.folder)
-      .replace("/var/lib/moldau", join(this.folder, String(port)));
+    const folder = join(this.folder, "cluster", `${role}-${keys["node.id"] ?? 1}`);
+    const listeners = [
+      ...(role === "gateway" ? [`SASL_SSL://127.0.0.1:${port}`] : []),
+      ...(isReachable ? [`RPC://127.0.0.1:${role === "controller" ? this.controllerPort : rpcPort}`] : []),
+    ];
+    const config = readFileSync(join(folder, "node.properties"), "utf8")
+      .replace(/(?<=^(advertised\.)?listeners=).*/gm, listeners.join())
+      .replace(/(?<=admin\.listener=).*/, `127.0.0.1:${adminPort}`)
+      .replace(/(?<=(servers=|voters=\d+@)).*/g, `127.0.0.1:${this.controllerPort}`);
+    const file = join(folder, `${port}.properties`);
     const options = Object.entries({ ...this.keys, ...keys }).flatMap(([key, value]) => ["-o", `${key}=${value}`]);
-    if (role === "controller") await this.format(file, config);
     const launch = (args: string[]) => this.run(["server", "--strict", ...args]);
     return Object.assign(await ServerNode.start({ name: `the ${role}`, config, file, args: options, launch }), {
       port,
     });
   }
 
-  private async format(file: string, config: string): Promise<void> {
-    writeFileSync(file, config);
-    const program = this.run([
-      "kafka-storage",
-      "format",
-      "--config",
-      file,
-      "--cluster-id",
-      "gateways",
-      "--ignore-formatted",
-    ]);
+  private async succeed(...args: string[]): Promise<void> {
+    const program = this.run(args);
     assert.equal(await program.ended, 0, program.output);
   }
 
@@ -104,7 +85,7 @@ export class Site {
     const lines = [
       `bootstrap.servers=${bootstrapOf([this.gateway])}`,
       "security.protocol=SASL_SSL",
-      "ssl.truststore.location=certs/ca.crt",
+      "ssl.truststore.location=cluster/ca.crt",
       "sasl.mechanism=SCRAM-SHA-512",
       `sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="${PASSWORD}";`,
     ];

@@ -1,13 +1,13 @@
-import { adminUrl, askAdminPort } from "../admin-port";
+import type { AdminPorts } from "../admin-port";
 import type { ProcessFacts } from "@moldau/health";
 
 const TIMEOUT_MS = 3_000;
 
 /** Reads clock and open files from the admin port of a Moldau process. Never rejects. */
-export async function readProcessFacts(address: string, nowMs: () => number): Promise<ProcessFacts> {
+export async function readProcessFacts(ports: AdminPorts, address: string, nowMs: () => number): Promise<ProcessFacts> {
   try {
     const requestedMs = nowMs();
-    const response = await askAdminPort(adminUrl(address, "/metrics"), AbortSignal.timeout(TIMEOUT_MS));
+    const response = await ports.get(address, "/metrics", AbortSignal.timeout(TIMEOUT_MS));
     // The Date header has whole seconds, so the actual time is within that second.
     const date = Date.parse(response.headers.date ?? "");
     const respondedMs = nowMs();

@@ -39,6 +39,19 @@ export function clusterPrograms(program: Command): void {
     .addHelpText("after", examples([["moldau test-cluster -- pytest", "a cluster for one test run"]]))
     .action(() => rejectLeadingOptions("test-cluster"));
   program
+    .command("init")
+    .description("write a folder for each node of a secured cluster: moldau init --help")
+    .argument("[options...]")
+    .allowUnknownOption()
+    .helpOption(false)
+    .addHelpText(
+      "after",
+      examples([
+        ["moldau init --controllers a,b,c --brokers a,b,c --coordinators a,b --gateways b,c", "three machines"],
+      ]),
+    )
+    .action(() => rejectLeadingOptions("init"));
+  program
     .command("server")
     .description("run one process of a deployment: moldau server --help")
     .argument("[options...]")

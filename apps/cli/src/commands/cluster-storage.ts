@@ -2,7 +2,7 @@ import { CliError, collect, examples, fields, type Session, table } from "@molda
 import { addTo } from "@moldau/base";
 import { partitionStorageOf, type PartitionStorage, storageFindings, totalStorageOf } from "@moldau/inspect";
 import type { Command } from "commander";
-import { adminUrl, askAdminPort } from "../admin-port";
+import { type AdminPorts, adminPortsOf } from "../admin-port";
 import { STORAGE_COLUMNS, storageCells, storageLine } from "../cluster/storage-text";
 
 const REQUESTS = /^moldau_broker_remote_storage_requests_total\{(.*)\} (\S+)$/gm;
@@ -20,7 +20,7 @@ export function clusterStorage(parent: Command, session: Session): void {
     .description("show tiered storage: local and remote size and upload lag by topic, and requests to the store")
     .option(
       "--admin <host:port>",
-      "admin port of a broker, to count its requests to the store; may be repeated",
+      "admin port of a broker, to count its requests to the store; may be repeated; default: those in the profile",
       collect,
     )
     .addHelpText(
@@ -30,16 +30,24 @@ export function clusterStorage(parent: Command, session: Session): void {
         ["moldau cluster storage --admin 127.0.0.1:9644", "also the requests since the brokers started"],
       ]),
     )
-    .action((options: { admin?: string[] }) => run(session, options.admin ?? []));
+    .action((options: { admin?: string[] }) => run(session, options.admin));
 }
 
-async function run(session: Session, adminPorts: readonly string[]): Promise<void> {
+async function run(session: Session, given: readonly string[] | undefined): Promise<void> {
   const logDirs = await session.withAdmin((admin) => admin.describeLogDirs());
   const partitions = partitionStorageOf(logDirs);
+  const ports = adminPortsOf((await session.target()).properties, session.terminal.env);
+  const ofProfile = (address: string) =>
+    metricsOf(ports, address).catch(async () => {
+      await session.note(`the admin port ${address} does not respond, so its requests are not counted`);
+      return "";
+    });
+  const metrics =
+    given?.map((address) => metricsOf(ports, address)) ?? (partitions.length > 0 ? ports.addresses.map(ofProfile) : []);
   const data = {
     total: totalStorageOf(partitions),
     topics: topicsOf(partitions),
-    requests: requestsIn((await Promise.all(adminPorts.map(metricsOf))).join("\n")),
+    requests: requestsIn((await Promise.all(metrics)).join("\n")),
     problems: storageFindings(logDirs).map(({ message }) => message),
   };
   const text = async (): Promise<string> => {
@@ -67,9 +75,9 @@ function topicsOf(partitions: readonly PartitionStorage[]) {
   return [...byTopic].map(([topic, own]) => ({ topic, ...totalStorageOf(own) }));
 }
 
-async function metricsOf(address: string): Promise<string> {
+async function metricsOf(ports: AdminPorts, address: string): Promise<string> {
   try {
-    const response = await askAdminPort(adminUrl(address, "/metrics"), AbortSignal.timeout(TIMEOUT_MS));
+    const response = await ports.get(address, "/metrics", AbortSignal.timeout(TIMEOUT_MS));
     if (response.status !== 200) throw new Error(`status ${response.status}`);
     return response.body.toString();
   } catch (error) {

@@ -16,6 +16,7 @@ import {
 } from "@moldau/admin-kit";
 import { connectionFindings, diagnose, type DoctorFacts, foldKinds } from "@moldau/health";
 import type { Diagnosis } from "@moldau/problems";
+import { adminPortsOf } from "../admin-port";
 import { readProcessFacts } from "../cluster/process-facts";
 import { storageLine } from "../cluster/storage-text";
 import { pointToExplain } from "./explain";
@@ -29,7 +30,7 @@ export function doctor(program: Command, session: Session): void {
     )
     .option(
       "--admin <host:port>",
-      "admin port of a Moldau process, to check its clock and open files; may be repeated",
+      "admin port of a Moldau process, to check its clock and open files; may be repeated; default: those in the profile",
       collect,
     )
     .addHelpText(
@@ -43,10 +44,10 @@ export function doctor(program: Command, session: Session): void {
         ["moldau doctor --admin 127.0.0.1:9644", "also check the clock and open files of a process"],
       ]),
     )
-    .action((options: { admin?: string[] }) => run(session, options.admin ?? []));
+    .action((options: { admin?: string[] }) => run(session, options.admin));
 }
 
-async function run(session: Session, adminPorts: readonly string[]): Promise<void> {
+async function run(session: Session, adminPorts: readonly string[] | undefined): Promise<void> {
   const findings = await examineConnections(session);
   // Without a connection, nothing else can be checked.
   if (findings.some(({ level }) => level !== "error")) {
@@ -82,7 +83,11 @@ function lineOf({ check, level, message, fix }: Diagnosis): string {
   return `${levelLabels[level]}${check}: ${printable(message)}${fix === undefined ? "" : `\n${indent}-> ${printable(fix)}`}`;
 }
 
-async function examine(session: Session, admin: Admin, adminPorts: readonly string[]): Promise<DoctorFacts> {
+async function examine(
+  session: Session,
+  admin: Admin,
+  adminPorts: readonly string[] | undefined,
+): Promise<DoctorFacts> {
   const { terminal } = session;
   const connectionProblem = async (address: string): Promise<string | undefined> => {
     try {
@@ -92,6 +97,7 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
       return error instanceof CliError ? (error.reason ?? error.message) : String(error);
     }
   };
+  const ports = adminPortsOf((await session.target()).properties, terminal.env);
   const cluster = await admin.describeCluster();
   const { bootstrap: addresses } = await session.clientOptions();
   const facts = await readHealthFacts(admin);
@@ -109,7 +115,9 @@ async function examine(session: Session, admin: Admin, adminPorts: readonly stri
     // Clusters before KRaft have no quorum.
     admin.describeQuorum().catch(() => undefined),
     brokerLocations(admin),
-    Promise.all(adminPorts.map((address) => readProcessFacts(address, () => terminal.wallMs()))),
+    Promise.all(
+      (adminPorts ?? ports.addresses).map((address) => readProcessFacts(ports, address, () => terminal.wallMs())),
+    ),
   ]);
   const nowMs = terminal.wallMs();
   const leader = quorum?.voters.find(({ id }) => id === quorum.leaderId);

@@ -5,10 +5,11 @@ import { GENERATED_NODE_IDS, withNodeNames } from "@moldau/base";
 import { labelOf, passesThrough, type Span, type Trace, type TraceFilter, tracesOf, workMs } from "@moldau/inspect";
 import type { Command } from "commander";
 import { collect, examples, type Session, table, usageError, wholeNumber } from "@moldau/admin-kit";
+import { adminPortsOf } from "../admin-port";
 import { withTopic } from "../nearest";
 import { type Probe, traceEndOffsets, traceRecord } from "../traces/probes";
 import { readServiceSpans } from "../traces/read-service-spans";
-import { readSpans } from "../traces/read-spans";
+import { DEFAULT_ADMIN_PORT, type SpanQuery, spanReader } from "../traces/read-spans";
 import { ms, waterfall } from "../traces/waterfall";
 
 interface Options extends TraceFilter {
@@ -23,9 +24,8 @@ interface Options extends TraceFilter {
   json?: boolean;
 }
 
-type ReadSpans = (query: { sampleMs?: number; traceId?: string }) => Promise<Span[]>;
+type ReadSpans = (query: SpanQuery) => Promise<Span[]>;
 
-const ADMIN = "127.0.0.1:9644";
 /** The spans of a probe's last responses arrive a moment after it. */
 const SETTLE_MS = 300;
 const WIDTH = 120;
@@ -37,7 +37,7 @@ export function trace(parent: Command, session: Session): void {
     .argument("[topic]", "only traces that pass through this topic")
     .option(
       "--admin <host:port>",
-      `admin port of a process; repeat it for each gateway; env MOLDAU_ADMIN, else ${ADMIN}`,
+      `admin port of a process; repeat it for each gateway; env MOLDAU_ADMIN, else the profile's, else ${DEFAULT_ADMIN_PORT}`,
       collect,
     )
     .option("--service <url>", "an HTTP service in its own process, besides those in the profile; repeatable", collect)
@@ -67,15 +67,17 @@ export function trace(parent: Command, session: Session): void {
 
 async function run(session: Session, topic: string | undefined, options: Options): Promise<void> {
   const { terminal } = session;
-  const admin = options.admin ?? [terminal.env.MOLDAU_ADMIN || ADMIN];
+  const given = options.admin ?? (terminal.env.MOLDAU_ADMIN ? [terminal.env.MOLDAU_ADMIN] : undefined);
   const showsEarlierTraces = options.last || options.id !== undefined;
   if (options.write && (topic === undefined || showsEarlierTraces))
     throw usageError("--write needs a topic, and excludes --last and --id");
   const services = { urls: options.service ?? [], problems: new Set<string>() };
-  const hasUser = /SASL|SSL/i.test((await session.target()).properties.get("security.protocol") ?? "");
+  const { properties } = await session.target();
+  const readSpans = spanReader(adminPortsOf(properties, terminal.env), given);
+  const hasUser = /SASL|SSL/i.test(properties.get("security.protocol") ?? "");
   const read: ReadSpans = async (query) => {
     const signal = query.sampleMs ? terminal.interrupted() : undefined;
-    const found = await Promise.all([readSpans(admin, query, signal), readServiceSpans(session, services, query)]);
+    const found = await Promise.all([readSpans(query, signal), readServiceSpans(session, services, query)]);
     if (!hasUser) return found.flat();
     // The admin port does not authenticate users, so the spans are filtered here by the user's tenant and permissions.
     const { spansOfTenant, visibleSpans } = await import("@moldau/services-kit");

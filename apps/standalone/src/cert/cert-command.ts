@@ -1,9 +1,10 @@
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { roleNames, UsageError } from "@moldau/host";
 import { text } from "node:stream/consumers";
 import { parseCommand } from "@moldau/offline";
 import { TlsError } from "@moldau/tls";
 import { Command, InvalidArgumentError, Option } from "commander";
+import { ADMIN_FOLDER, readInventory } from "../init/cluster-folder";
 import { isJoined, issuedFolders, JOINED_PREFIX, openAuthority, writeCertified } from "./certificate-folder";
 import { invite } from "./invite";
 import { clientRequest, issueInto, nodeRequest, renew, serverRequest } from "./issue";
@@ -16,6 +17,17 @@ type RoleName = (typeof roleNames)[number];
 
 /** A node that has joined with a token keeps its private key, so its folder here has only the certificate and the CA. */
 const COPY_TO_JOINED = "copy its two files next to the tls.key of that node";
+
+/** The rest of a folder from `moldau init` must not replace the configuration and data of a running node. */
+const FILES_OF_INIT = "tls.crt, tls.key and ca.crt";
+
+/** Puts the current certificates into the administrator's profile. Returns false if `moldau init` has not written the folder. */
+async function updateProfiles(folder: string): Promise<boolean> {
+  const inventory = readInventory(folder);
+  if (inventory === undefined) return false;
+  (await import("../init/admin-profile.js")).writeProfiles(folder, inventory);
+  return true;
+}
 
 function wholeNumber(minimum: number, maximum: number) {
   return (text: string): number => {
@@ -142,11 +154,12 @@ Examples:
       run = async () => {
         const renewed = folders.length > 0 ? folders : issuedFolders(given.dir);
         await renew(given.dir, renewed, given.days);
-        for (const folder of renewed) {
-          say(
-            `${folder}: ${isJoined(folder) ? COPY_TO_JOINED : "copy it to its machine"}; it is loaded without a restart`,
-          );
-        }
+        const isOfInit = await updateProfiles(given.dir);
+        const copy = `copy ${isOfInit ? FILES_OF_INIT : "it"} to its machine`;
+        const isInProfile = (folder: string) => isOfInit && basename(folder) === ADMIN_FOLDER;
+        for (const folder of renewed.filter(isInProfile)) say(`${folder}: the profile has its new certificate`);
+        for (const folder of renewed.filter((each) => !isInProfile(each)))
+          say(`${folder}: ${isJoined(folder) ? COPY_TO_JOINED : copy}; it is loaded without a restart`);
       };
     });
   command("rotate", "replace the CA in three rounds; after each round, copy the directories to the nodes")
@@ -154,9 +167,8 @@ Examples:
     .action((given: IssueOptions) => {
       run = async () => {
         const { round, did } = await rotate(given.dir);
-        say(
-          `round ${round} of 3: ${did}. Copy the directories to their machines${round < 3 ? ", then run this again" : ""}`,
-        );
+        const copied = (await updateProfiles(given.dir)) ? `${FILES_OF_INIT} of the nodes` : "the directories";
+        say(`round ${round} of 3: ${did}. Copy ${copied} to their machines${round < 3 ? ", then run this again" : ""}`);
         for (const folder of issuedFolders(given.dir).filter(isJoined)) say(`${folder}: ${COPY_TO_JOINED}`);
       };
     });

@@ -29,3 +29,4 @@ export { settingsAgainstStored, settingsForOtherRoles } from "./ineffective-sett
 export { declaredListeners, type ListenerSecurity, listenerSecurity, type SecurityProtocol } from "./listener-security";
 export { type ShareGroupConfig, shareGroupConfigOf } from "./share-group-config";
 export { KEY_LENGTH_MIN } from "./definitions/restore-definitions";
+export * from "./shared-settings";

@@ -3,12 +3,15 @@ import { canonicalValue, scaled, splitList } from "./definitions/definition";
 import { brokerDefinitionOf, isSecretKey, topicConfigDefinitions } from "./definitions/definitions";
 import { readersOf } from "./definitions/key-readers";
 import { acceptable, type DynamicLayers, IGNORE } from "./dynamic-layers";
+import { sharedSettingsOf } from "./shared-settings";
 
 type Settings = ReadonlyMap<string, string>;
 
 /** One warning for each setting that none of the node's roles reads. A setting with the default value causes no warning. */
 export function settingsForOtherRoles(given: Settings, roles: readonly string[]): string[] {
+  const passedOn = (roles.includes("controller") && sharedSettingsOf(given)) || {};
   return [...given]
+    .filter(([key]) => !Object.hasOwn(passedOn, key))
     .filter(([key, value]) => !isSame(key, value, brokerDefinitionOf(key)?.default ?? ""))
     .flatMap(([key]) => otherRolesWarning(key, roles) ?? []);
 }

@@ -6,6 +6,7 @@ export {
   loadStorageConfig,
   loadTelemetryConfig,
   topicDefaultsOf,
+  withInheritedSettings,
   withSettings,
   type ConfigSources,
   type LoadedConfig,
@@ -16,6 +17,7 @@ export { nearestName } from "@moldau/base";
 export { joinDirectories, splitDirectories } from "./directory-lists";
 export { settingsOfEnvironment, withoutSettings } from "./sources/environment";
 export { mountedConfigFile, mountedJaasFile } from "./sources/mounted-files";
+export { CONFIG_DIR, NODE_FILE } from "./sources/node-folder";
 export { readConfigFile } from "./sources/read-config-file";
 export { inHomeDirectory } from "./sources/home-directory";
 export { resourceProblem, validateClientMetricsConfig } from "./resource-problem";

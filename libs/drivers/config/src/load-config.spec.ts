@@ -60,6 +60,17 @@ describe("files", () => {
     expect([config.string("broker.rack"), config.mistakes()]).toEqual(["a", []]);
   });
 
+  it("reads a node's folder, and resolves ${config.dir} in its paths", () => {
+    const folder = mkdtempSync(join(directory, "a,b"));
+    const text = "log.dirs=${config.dir}/one,two\nmoldau.cluster.certificates=${config.dir}\n";
+    writeFileSync(join(folder, "node.properties"), text);
+    for (const path of [folder, join(folder, "node.properties")]) {
+      const config = loadConfig({ file: path, strict: true });
+      expect(config.list("log.dirs")).toEqual([join(folder, "one"), "two"]);
+      expect(config.string("moldau.cluster.certificates")).toBe(folder);
+    }
+  });
+
   it("an empty option withdraws an unknown key of the file, and no other", () => {
     const path = file("zookeeper.properties", "zookeeper.connect=zoo:2181\n");
     const overrides = options(["zookeeper.connect", ""]);
@@ -94,7 +105,7 @@ describe("files", () => {
 
   it("reports a missing or malformed file", () => {
     expect(refusal({ file: join(directory, "none.properties") })).toContain("there is no such file");
-    expect(refusal({ file: directory })).toContain("it is a directory");
+    expect(refusal({ file: directory })).toContain("node.properties: there is no such file");
     expect(refusal({ file: file("bad.yaml", "a: [1,\nb: 2") })).toContain("bad.yaml is not valid YAML");
     expect(refusal({ file: file("list.yaml", "- 1") })).toContain("expected keys and values");
   });

@@ -1,10 +1,11 @@
 import { existsSync } from "node:fs";
 import { hostname } from "node:os";
-import { join } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { type CheckedKey, InvariantError, removedVariableProblem } from "@moldau/base";
 import { ConfigError } from "./config-error";
 import {
   type AnyNodeKey,
+  awaitsSharedSettings,
   brokerConfigDefinitions,
   brokerDefinitionOf,
   canonicalValue,
@@ -31,12 +32,13 @@ import { applyImageQuorum } from "./sources/image-quorum";
 import { applyImageSecrets, deriveListeners } from "./sources/image-secrets";
 import { ImageSetup } from "./sources/image-setup";
 import { mountedConfigFile } from "./sources/mounted-files";
+import { CONFIG_DIR, configFileAt } from "./sources/node-folder";
 import { readConfigFile } from "./sources/read-config-file";
 import { settingsOfShell } from "./sources/shell-variables";
 import { fatalKeyProblem, unknownKeyWarning } from "./unknown-keys";
 
 export interface ConfigSources {
-  /** A .properties, .yaml or .json file. */
+  /** A .properties, .yaml or .json file, or a directory with node.properties. */
   file?: string;
   /** Without `file`, reads the server.properties that is mounted where an image of Kafka expects it. */
   readsMountedFile?: boolean;
@@ -148,10 +150,17 @@ function applyImageVariables(setup: ImageSetup, shell: ConfigSources["shell"]): 
   applyBitnamiVariables(setup);
 }
 
-const storageKeys: ReadonlySet<string> = new Set(["node.id", "broker.id", "log.dir", "log.dirs", "metadata.log.dir"]);
+const storageKeys: ReadonlySet<string> = new Set([
+  "node.id",
+  "broker.id",
+  "process.roles",
+  "log.dir",
+  "log.dirs",
+  "metadata.log.dir",
+]);
 
 /**
- * Reads only a node's id and directories from a file, so that it may contain settings with which a node would not start. `env` is for config
+ * Reads only a node's id, roles and directories from a file, so that it may contain settings with which a node would not start. `env` is for config
  * providers. Throws ConfigError.
  */
 export function loadStorageConfig(file: string, env: Environment, hostName?: string): LoadedConfig {
@@ -229,11 +238,13 @@ function hasCluster(given: ReadonlyMap<string, ExplicitValue>, directories?: rea
 }
 
 /** Reads a configuration file into `given`. If a key is set twice, the last value counts, as in Java: scripts append to such files. */
-function readFile(file: string, given: Map<string, ExplicitValue>, { mistakes }: Findings): void {
+function readFile(path: string, given: Map<string, ExplicitValue>, { mistakes }: Findings): void {
+  const file = configFileAt(path);
   const { entries, hints } = readConfigFile(file);
   mistakes.push(...hints.map(({ text, line }) => `${text} (file ${file} line ${line})`));
   const lines = new Map<string, number>();
-  for (const { key, value, line } of entries) {
+  for (const { key, value: written, line } of entries) {
+    const value = withConfigDir(key, written, dirname(file));
     const earlier = lines.get(key);
     if (earlier !== undefined && given.get(key)!.value.trim() !== value.trim()) {
       mistakes.push(`${key} is set twice: line ${line} overrides line ${earlier} (file ${file})`);
@@ -299,13 +310,26 @@ function contradictions(given: ReadonlyMap<string, ExplicitValue>): string[] {
   }
   if (problems.length === 0) {
     const config = configOf(new Map([...given].map(([key, { value: text }]) => [key, text])));
-    problems.push(...securityProblems(config), ...remoteStorageProblems(config));
+    // The controllers may supply what is missing, so such a node is checked in `withInheritedSettings`.
+    if (!awaitsSharedSettings(config.given())) problems.push(...missingSettings(config));
   }
   const [nodeId, brokerId] = [given.get("node.id"), given.get("broker.id")];
   if (nodeId && brokerId && nodeId.value.trim() !== brokerId.value.trim()) {
     problems.push(`node.id and broker.id differ; remove broker.id (${brokerId.where})`);
   }
   return problems;
+}
+
+function missingSettings(config: Config): string[] {
+  return [...securityProblems(config), ...remoteStorageProblems(config)];
+}
+
+/** Adds the controllers' settings to the configuration of a node. Throws ConfigError. */
+export function withInheritedSettings(own: Config, inherited: ReadonlyMap<string, string>): Config {
+  const config = configOf(new Map([...inherited, ...own.given()]));
+  const problems = missingSettings(config);
+  if (problems.length > 0) throw new ConfigError(problems.join("\n"));
+  return config;
 }
 
 const directoryLists: ReadonlySet<string> = new Set(["log.dir", "log.dirs"]);
@@ -318,6 +342,17 @@ const paths: ReadonlySet<string> = new Set([
   "ssl.keystore.location",
   "ssl.truststore.location",
 ]);
+
+/** Expands `${config.dir}` in the values that are paths. */
+function withConfigDir(key: string, value: string, directory: string): string {
+  if (!value.includes(CONFIG_DIR)) return value;
+  const expand = (path: string) =>
+    path.startsWith(CONFIG_DIR) ? resolve(directory, `./${path.slice(CONFIG_DIR.length)}`) : path;
+  if (directoryLists.has(key) && directoriesProblem(value) === undefined) {
+    return joinDirectories(splitDirectories(value).map(expand));
+  }
+  return paths.has(listenerKeyOf(key)?.key ?? key) ? expand(value) : value;
+}
 
 /** Expands `~` in the values that are paths. */
 function withHome(key: string, value: string): string {

@@ -1,6 +1,6 @@
 import { hostname } from "node:os";
 import { type NodeId, randomUuid, timerMs, type Uuid } from "@moldau/base";
-import type { Config, DynamicConfig } from "@moldau/config";
+import { awaitsSharedSettings, type Config, type DynamicConfig } from "@moldau/config";
 import { NodeDefinition } from "@moldau/contracts";
 import { nodeDisk } from "@moldau/disk";
 import { BROKER_PORT_MARKER, hasTooOldController, type MetadataImage, tooOldText } from "@moldau/metadata";
@@ -29,6 +29,7 @@ import { createAccess } from "./access";
 import { clusterSpans } from "./cluster-spans";
 import { ClusterView } from "./console/cluster-view";
 import { followDynamicConfig, followTraceSettings } from "./follow-dynamic-config";
+import { inheritSettings, SETTINGS_WAIT } from "./inherit-settings";
 import { listenForRoles, messageBytesMax, registerLoad } from "./listen-for-roles";
 import { findHostName } from "./registration/host-name";
 import { lostNodes } from "./registration/lost-nodes";
@@ -46,6 +47,7 @@ import { NodeMarkers } from "./registration/node-markers";
 /** A node in this process: an id, its configuration, its roles. */
 export interface NodeSpec {
   nodeId: NodeId;
+  /** The host replaces it when the node has received the controllers' settings. */
   config: Config;
   roles: readonly Role[];
 }
@@ -214,6 +216,8 @@ class Host implements RunningHost {
     // The observer is created before the first role, since every context contains it. It connects once controllers answer.
     const observer = this.createObserver();
     this.observer = observer;
+    const awaitsSettings = this.nodes.some(({ spec }) => awaitsSharedSettings(spec.config.given()));
+    if (awaitsSettings && !(await this.completeConfigs(observer))) return;
     const nodes = this.nodes.map((node) => {
       const { config: given, nodeId } = node.spec;
       const config = followDynamicConfig(given, nodeId, observer, this.options.telemetry.log);
@@ -246,6 +250,20 @@ class Host implements RunningHost {
     if (this.environment.clock !== systemEnvironment.clock) return;
     this.view.startSampling();
     this.view.facts.startDepositing();
+  }
+
+  /** Adds the controllers' settings to the nodes that take them. Returns false if the process stops meanwhile. */
+  private async completeConfigs(observer: RunningMetadataObserver): Promise<boolean> {
+    const parts = { observer, log: this.options.telemetry.log, isStopping: () => this.stopping !== undefined };
+    for (const { spec } of this.nodes) {
+      if (!awaitsSharedSettings(spec.config.given()) || spec.roles.some(({ name }) => name === "controller")) continue;
+      observer.resume();
+      const reason = `node ${spec.nodeId}: ${SETTINGS_WAIT}`;
+      const config = await this.waitDuringStart(reason, inheritSettings(spec.config, parts));
+      if (config === undefined) return false;
+      spec.config = config;
+    }
+    return true;
   }
 
   notReady(query?: ReadinessQuery): string[] {
@@ -309,7 +327,7 @@ class Host implements RunningHost {
     services.offer(
       NodeDefinition,
       nodeService(
-        config,
+        { given: () => spec.config.given() },
         loggers,
         this.options.telemetry.tracing,
         (part, deposit) => this.view.ownReport(part, deposit),
@@ -413,14 +431,16 @@ class Host implements RunningHost {
         this.controllerImage = image;
         this.storedSettings.check(spec, image);
       },
-      waitDuringStart: (reason, wait) => {
-        this.unfinishedStart = `${role} ${spec.nodeId}: ${reason}`;
-        this.onStartWaits();
-        return wait.finally(() => (this.unfinishedStart = STARTING));
-      },
+      waitDuringStart: (reason, wait) => this.waitDuringStart(`${role} ${spec.nodeId}: ${reason}`, wait),
       onStopProgress: this.options.onStopProgress,
       fatal: (error) => this.fatal(error),
     };
+  }
+
+  private waitDuringStart<T>(reason: string, wait: Promise<T>): Promise<T> {
+    this.unfinishedStart = reason;
+    this.onStartWaits();
+    return wait.finally(() => (this.unfinishedStart = STARTING));
   }
 
   private newestImage(): MetadataImage | undefined {

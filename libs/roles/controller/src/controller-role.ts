@@ -55,7 +55,7 @@ import { leaderlessReason, mayCreateCluster, quorumFindings } from "./quorum-hea
 import { type Quorum, type QuorumOptions, QuorumStorageError, startQuorum, VoterChanges } from "./quorum";
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
 import { mirrorChanges } from "./change-mirror";
-import { publishAclPolicy } from "./publish-acl-policy";
+import { publishSettings } from "./publish-settings";
 import { quotaDivision } from "./quota-shares";
 import { LeaderRecovery } from "./replicas/leader-recovery";
 import { RecentReplies } from "./recent-replies";
@@ -129,7 +129,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
   const bucket = startBucketKeeper?.({ ...parts, bootstrap: () => writeBootstrapRecords(context, parts) });
   followLeadership(context, parts, bucket);
   followVoters(context, parts);
-  const aclPolicy = publishAclPolicy(context, parts);
+  const publishing = publishSettings(context, parts);
   const absentNodes = forgetAbsentNodes(context, parts);
   const elections = startElections(context, parts);
   const recovery = new LeaderRecovery(context, parts);
@@ -177,7 +177,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
       stopListening();
       probes.stop();
       parts.fencing.stop();
-      aclPolicy.stop();
+      publishing.stop();
       absentNodes.stop();
       elections.stop();
       recovery.stop();

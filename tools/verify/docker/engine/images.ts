@@ -44,7 +44,10 @@ export class Images {
     rmSync(this.deploy, { recursive: true, force: true });
     mkdirSync(context, { recursive: true });
     const packed = await sh("npm", "pack", root, "--silent", "--pack-destination", context);
-    cpSync(join(root, "deploy"), this.deploy, { recursive: true, filter: (path) => !path.endsWith(".tgz") });
+    cpSync(join(root, "deploy"), this.deploy, {
+      recursive: true,
+      filter: (path) => !/\.tgz$|roles.cluster$/.test(path),
+    });
     if (this.engine.host.hasRegistry) return;
     const containerfile = readFileSync(join(context, "Containerfile"), "utf8");
     const defaultOf = (argument: string) => new RegExp(`^ARG ${argument}=(.+)`, "m").exec(containerfile)![1]!;

@@ -1,4 +1,4 @@
-// Runs the commands of docs/deploy-roles.md, and compares what they print with the page.
+// Runs the commands for containers in docs/operations/roles.md, and compares what they print with the page.
 import assert from "node:assert/strict";
 import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -19,9 +19,9 @@ export const rolesPage: Part = (docker) => {
     const cwd = join(images.deploy, "roles");
     const file = join(cwd, "compose.yaml");
     if (!engine.host.hasRegistry) await buildCollector(docker(), file);
-    const page = readFileSync(join(root, "docs/deploy-roles.md"), "utf8");
+    const page = readFileSync(join(root, "docs/operations/roles.md"), "utf8");
     await withCompose(engine, { file }, async (compose, project) => {
-      for (const step of stepsOf(page)) {
+      for (const step of stepsOf(page.slice(page.indexOf("## In containers")))) {
         if ("event" in step) {
           await awaitNewRecords(compose);
           continue;

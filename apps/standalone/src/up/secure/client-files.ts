@@ -26,15 +26,22 @@ export function writeClientFiles(folder: string, login: ClientLogin): string[] {
   });
 }
 
+/** Returns the settings of Java's clients for SCRAM over TLS. */
+export function scramLogin({ username, password }: Pick<ClientLogin, "username" | "password">): [string, string][] {
+  const module = "org.apache.kafka.common.security.scram.ScramLoginModule";
+  return [
+    ["security.protocol", "SASL_SSL"],
+    ["sasl.mechanism", "SCRAM-SHA-512"],
+    ["sasl.jaas.config", `${module} required username="${username}" password="${password}";`],
+  ];
+}
+
 /** Returns the settings for Java clients, Kafka's tools (--command-config) and moldau. */
 function java({ bootstrap, username, password, trusted, registryUrl }: ClientLogin): string {
-  const module = "org.apache.kafka.common.security.scram.ScramLoginModule";
   return formatProperties(
     new Map([
       ["bootstrap.servers", bootstrap.join(",")],
-      ["security.protocol", "SASL_SSL"],
-      ["sasl.mechanism", "SCRAM-SHA-512"],
-      ["sasl.jaas.config", `${module} required username="${username}" password="${password}";`],
+      ...scramLogin({ username, password }),
       ["ssl.truststore.type", "PEM"],
       ["ssl.truststore.location", trusted],
       ...(registryUrl === undefined ? [] : [["schema.registry.url", registryUrl] as const]),

@@ -9,8 +9,10 @@ import { storageCommand } from "@moldau/offline";
 
 const META = "meta.properties";
 
-const controllersOf = (plans: readonly NodePlan[]) => plans.filter(({ role }) => role === "controller");
-const directoryOf = ({ config }: NodePlan): string => config.get("metadata.log.dir")!;
+type Node = Pick<NodePlan, "role" | "nodeId" | "config">;
+
+const controllersOf = (plans: readonly Node[]) => plans.filter(({ role }) => role === "controller");
+const directoryOf = ({ config }: Node): string => config.get("metadata.log.dir")!;
 
 /** Returns the cluster id that the controllers have stored. A new cluster gets the configured id, or else a random one. */
 export function clusterIdOf(plans: readonly NodePlan[]): string {
@@ -24,7 +26,7 @@ export function clusterIdOf(plans: readonly NodePlan[]): string {
  */
 export async function addFirstAccount(
   folder: string,
-  plans: readonly NodePlan[],
+  plans: readonly Node[],
   { clusterId, name, password }: { clusterId: string; name: string; password: string },
 ): Promise<void> {
   const quiet = new Writable({ write: (_chunk, _encoding, done) => done() });

@@ -1,4 +1,3 @@
-import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { hostname } from "node:os";
 import { join } from "node:path";
@@ -17,9 +16,8 @@ import { issueInto, nodeRequest, renew, serverRequest } from "../../cert/issue";
 import { show } from "../../cert/show";
 import { writeClientFiles } from "./client-files";
 import { addFirstAccount, clusterIdOf } from "./first-account";
+import { ADMINISTRATOR, newPassword, securedClusterSettings } from "./secured-settings";
 
-/** The user who may do everything. */
-export const ADMINISTRATOR = "admin";
 const SERVER = "server";
 /** Certificates are renewed at a start if they expire within this many days. */
 const RENEW_DAYS = 60;
@@ -77,12 +75,7 @@ export function findSecureCluster(
   const account = createServiceAccount();
   return {
     forServices: { tls: tlsSettingsOf((key) => stores[key]), ca, sasl: account.sasl },
-    settings: new Map([
-      ["authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"],
-      ["super.users", `User:${ADMINISTRATOR}`],
-      ["sasl.enabled.mechanisms", "SCRAM-SHA-512,SCRAM-SHA-256"],
-      ["ssl.keystore.location", keystore],
-    ]),
+    settings: new Map([...securedClusterSettings, ["ssl.keystore.location", keystore]]),
     settingsOf: ({ nodeId, roles, config }) => [
       ["moldau.cluster.certificates", join(folder, `node-${nodeId}`)],
       ["super.users", `${config.get("super.users")};User:${SERVICE_USER}`],
@@ -117,7 +110,7 @@ function hasCertificateFor(folder: string, roles: NodePlan["roles"], clusterId: 
 function administratorsPassword(folder: string): string {
   const file = join(folder, ADMINISTRATOR, "password");
   if (existsSync(file)) return readFileSync(file, "utf8").trim();
-  const password = randomBytes(18).toString("base64url");
+  const password = newPassword();
   makePrivateDirectory(join(folder, ADMINISTRATOR));
   writeFileSync(file, `${password}\n`, { mode: 0o600 });
   return password;

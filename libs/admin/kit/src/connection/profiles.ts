@@ -8,12 +8,20 @@ import type { Terminal } from "../terminal/terminal";
 const CURRENT = "profile";
 const ENDING = ".properties";
 
+/** The keys with which a profile reaches the admin ports of its cluster: their addresses, and three PEM texts. */
+export const ADMIN_PORT_KEYS = {
+  servers: "moldau.admin.servers",
+  ca: "moldau.admin.ssl.ca",
+  certificate: "moldau.admin.ssl.certificate",
+  key: "moldau.admin.ssl.key",
+} as const;
+
 /** The folder of the user's own files, such as profiles. */
-export function configFolderOf({ env }: Terminal): string {
+export function configFolderOf({ env }: Pick<Terminal, "env">): string {
   return join(env.XDG_CONFIG_HOME || join(env.HOME || env.USERPROFILE || ".", ".config"), "moldau");
 }
 
-export function profilePath(terminal: Terminal, name: string): string {
+export function profilePath(terminal: Pick<Terminal, "env">, name: string): string {
   if (!/^[\w][\w.-]*$/.test(name))
     throw usageError(`profile ${name}: a name may contain only letters, digits, -, _ and dots`);
   return join(configFolderOf(terminal), "profiles", `${name}${ENDING}`);

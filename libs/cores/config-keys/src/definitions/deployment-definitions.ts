@@ -30,6 +30,14 @@ function initialUsersProblem(value: string): string | undefined {
 
 /** Keys for processes that an orchestrator starts, probes and stops, and for gateways behind load balancers. */
 export const deploymentRows = {
+  "moldau.settings.from.controllers": {
+    type: "boolean",
+    default: false,
+    documentation:
+      "Whether the controllers' configuration also holds the settings of the other roles. Set it on all nodes. " +
+      "A node then waits for these settings at its start, and its own take precedence. " +
+      "Secrets, the keys that every process reads, and those of one node, such as log.dirs, are not passed on.",
+  },
   "moldau.node.id.base": {
     type: "int",
     default: -1,

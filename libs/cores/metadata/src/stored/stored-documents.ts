@@ -88,6 +88,10 @@ export const storedDocuments = {
   /** The rewinds of partitions, by `partitionKey`, and then by the controller's time. They outlast the acknowledgement of a loss. */
   rewinds: resource(CLUSTER, "rewinds-*", { rewind: short("*", json<StoredRewind>()) }),
   security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
+  /** The settings that the controllers pass on to the other nodes, by key. */
+  sharedSettings: resource(CLUSTER, "shared-settings", {
+    byKey: long("values", json<Record<string, string>>(), ONE_ENTRY),
+  }),
   /** The plan of each pool of gateways, by `poolMarker`. */
   gatewayPools: resource(CLUSTER, "gateway-pools", { plan: long("*", json<ClientPlan>(), ONE_ENTRY) }),
   /** The writers of connectors, by the id of a topic with the configurations of connectors; standbys also by `standbyKeyOf`. */

@@ -22,6 +22,7 @@ export function readConfigFile(path: string): ConfigFile {
     const code = (error as NodeJS.ErrnoException).code;
     let why = String(code);
     if (code === "ENOENT") why = "there is no such file";
+    if (code === "EACCES") why = "this user may not read it";
     if (code === "EISDIR") why = "it is a directory";
     throw new ConfigError(`cannot read the configuration file ${path}: ${why}`);
   }

@@ -1,7 +1,7 @@
 // The static settings on which nodes must agree, because a client would otherwise be treated differently by each of them.
 import { createHash } from "node:crypto";
 import type { NodeId } from "@moldau/base";
-import { type Config, listenerSecurity } from "@moldau/config";
+import { type Config, listenerSecurity, sharedSettingsOf } from "@moldau/config";
 import { type MetadataImage, storedAclPolicy } from "@moldau/metadata";
 import type { SettingDigest } from "@moldau/health";
 import { aclSettingsOf, configuredAclPolicy } from "../access";
@@ -39,6 +39,9 @@ export function settingDigests(
     .filter(([, readers]) => readers.some((role) => roles.includes(role)))
     .map(([key]): [string, unknown] => [key, config.text(key)]);
   if (roles.includes("gateway")) values.push(...listenerOverrides(config));
+  // The other nodes get the settings of whichever controller is active.
+  const shared = roles.includes("controller") ? sharedSettingsOf(config.given()) : undefined;
+  if (shared !== undefined) values.push(["a setting for the other roles", shared]);
   if (roles.some((role) => role !== "broker")) {
     // Controllers are the source of the stored policy, so each of them needs its own.
     const inherited = image && !roles.includes("controller") ? storedAclPolicy(image) : undefined;

@@ -12,7 +12,8 @@ export function serverHelp({ program, roles, defaultRoles }: ServerProgram): str
 
 Usage: ${program} --config FILE [--roles ${roles.map(({ name }) => name).join(",")}] [-o key=value]…
 
-  --config FILE   .properties or YAML file with Kafka's configuration keys; --config may be omitted before it
+  --config FILE   .properties or YAML file with Kafka's configuration keys, or a node's folder from moldau init;
+                  --config may be omitted before it
   --roles LIST    roles of this process; default: process.roles of the file${otherwise}
   -o key=value    one configuration key; overrides the environment (MOLDAU_…, KAFKA_…) and the file
   --strict        fail at startup on unknown or duplicate keys
@@ -20,6 +21,7 @@ Usage: ${program} --config FILE [--roles ${roles.map(({ name }) => name).join(",
 ${roles.length === 4 ? processes : ""}  -h, --help      print this help
 
 Examples:
+  ${program} /var/lib/moldau/broker-1
   ${program} --config broker-1.properties
   ${program} --config node.yaml -o node.id=2 -o log.dirs=/var/lib/moldau
 `;

@@ -131,3 +131,10 @@ it.each([
   await expect(format("-S", argument)).rejects.toThrow(message);
   expect(readdirSync(dir)).toEqual(["server.properties"]);
 });
+
+it("formats no default directory that the node's roles do not use", async () => {
+  writeFileSync(config, `process.roles=controller\nnode.id=3\nmetadata.log.dir=${dir}/a\n`);
+  expect((await format()).match(/^Formatting \w+/gm)).toEqual(["Formatting metadata"]);
+  writeFileSync(config, "process.roles=gateway,coordinator\nnode.id=3\n");
+  expect(await format()).toContain("no directory to format");
+});

@@ -110,7 +110,8 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
   const levels = levelsOf(flags.feature);
   const features = [...levels].map(([name, featureLevel]) => record("FeatureLevelRecord", { name, featureLevel }));
   const metadataDirectory = config.list("metadata.log.dir")[0] ?? "";
-  const directories = [...new Set([...config.list("log.dirs"), metadataDirectory])].sort();
+  const directories = directoriesToFormat(config, metadataDirectory);
+  if (directories.length === 0) return say("This node stores nothing, so it has no directory to format.");
   const fresh = formatDirectories({
     directories,
     metadataDirectory,
@@ -134,6 +135,16 @@ function format(flags: FormatFlags, environment: StorageEnvironment, say: (line:
     const voters = flags.initialControllers.split(",").map((each) => each.replace(/:[A-Za-z0-9_-]{22}$/, ""));
     say(`Start the controllers with moldau.controller.initial.voters=${voters.join(",")}`);
   }
+}
+
+/** Returns the directories that the file names, and the default ones only if a role of the node uses them. */
+function directoriesToFormat(config: LoadedConfig, metadataDirectory: string): string[] {
+  const mayHave = (role: string) => !config.isSet("process.roles") || config.list("process.roles").includes(role);
+  const hasLogDirs = mayHave("broker") || config.isSet("log.dirs") || config.isSet("log.dir");
+  const hasMetadata = hasLogDirs || mayHave("controller") || config.isSet("metadata.log.dir");
+  return [
+    ...new Set([...(hasLogDirs ? config.list("log.dirs") : []), ...(hasMetadata ? [metadataDirectory] : [])]),
+  ].sort();
 }
 
 function read(file: string): LoadedConfig {

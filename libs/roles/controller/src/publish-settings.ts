@@ -1,3 +1,5 @@
+import { isDeepStrictEqual } from "node:util";
+import { sharedSettingsOf } from "@moldau/config";
 import { configuredAclPolicy, type RoleContext, withConfiguredSettings } from "@moldau/host";
 import {
   type AclPolicy,
@@ -5,6 +7,7 @@ import {
   isSameAclPolicy,
   nodesWithAuthorizer,
   storedAclPolicy,
+  storedDocuments,
 } from "@moldau/metadata";
 import { noContext } from "@moldau/rpc";
 import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-queue";
@@ -20,16 +23,19 @@ interface Parts {
 }
 
 /**
- * Keeps the active controller's ACL policy, its authorizer settings, in the metadata, where the nodes without such settings
- * read it. The policy is removed only when every voter is running without an authorizer, so that one controller with an
+ * Keeps the active controller's ACL policy and its settings for the other roles in the metadata, where the nodes without such
+ * settings read them. The policy is removed only when every voter is running without an authorizer, so that one controller with an
  * incomplete configuration does not turn ACLs off. The policy of an import or a restore stays until a controller has an authorizer.
  */
-export function publishAclPolicy(
+export function publishSettings(
   context: RoleContext<"controller">,
   { metadata, queue, quorum }: Parts,
 ): { stop(): void } {
   const { config, nodeId, peers, telemetry } = context;
   const own = configuredAclPolicy(config);
+  const shared = sharedSettingsOf(config.given());
+  const { byKey } = storedDocuments.sharedSettings;
+  const hasSettings = () => isDeepStrictEqual(shared, byKey.read(metadata.image));
   let isRunning = false;
   let isStopped = false;
   let timer: NodeJS.Timeout | undefined;
@@ -48,7 +54,18 @@ export function publishAclPolicy(
     return own ?? (stored?.isInherited && withConfiguredSettings(stored, config));
   }
 
+  function hasPolicy(): boolean {
+    const [wanted, stored] = [wantedPolicy(), storedAclPolicy(metadata.image)];
+    return isSameAclPolicy(wanted, stored) && wanted?.isInherited === stored?.isInherited;
+  }
+
+  /** Stores the policy first, so that a node which waits for the settings never starts without it. */
   async function publish(): Promise<void> {
+    if (!hasPolicy()) await publishPolicy();
+    if (!hasSettings()) await queue.decide((image) => ({ records: byKey.records(image, shared), reply: undefined }));
+  }
+
+  async function publishPolicy(): Promise<void> {
     const others = wantedPolicy() === undefined ? quorum.describe().voters.filter(({ id }) => id !== nodeId) : [];
     for (const { id } of others) if (await mayHaveAuthorizer(id)) return;
     await queue.decide(() => ({ records: [aclPolicyRecord(wantedPolicy())], reply: undefined }));
@@ -59,12 +76,12 @@ export function publishAclPolicy(
   function check(): void {
     const { image } = metadata;
     if (isRunning || isStopped || !quorum.isActive || image.clusterId === "") return;
-    const [wanted, stored] = [wantedPolicy(), storedAclPolicy(image)];
-    if (isSameAclPolicy(wanted, stored) && wanted?.isInherited === stored?.isInherited) return;
+    if (hasPolicy() && hasSettings()) return;
     isRunning = true;
     void publish()
       .catch((error: unknown) => {
-        if (!isTemporaryFailure(error)) telemetry.log.error({ err: error }, "cannot store the ACL policy");
+        if (!isTemporaryFailure(error))
+          telemetry.log.error({ err: error }, "cannot store the settings for the other nodes");
       })
       .finally(() => {
         isRunning = false;
