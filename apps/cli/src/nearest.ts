@@ -55,13 +55,11 @@ export async function withConfigKeys<T>(keys: readonly string[], run: () => Prom
   }
 }
 
-/** Brokers store keys that they do not know, for plug-ins. Returns a warning for each that resembles a known key. */
-export async function mistypedBrokerKeys(keys: readonly string[]): Promise<string[]> {
-  const { brokerConfigDefinitions, brokerDefinitionOf, nearestName } = await import("@moldau/config");
-  return keys.flatMap((key) => {
-    const near = brokerDefinitionOf(key) === undefined && nearestName(key, brokerConfigDefinitions.keys());
-    return near ? [`${key} is not a broker configuration key and has no effect; did you mean ${near}?`] : [];
-  });
+/** Rejects a key that brokers would store and never read. */
+export async function checkBrokerKeys(keys: readonly string[]): Promise<void> {
+  const { unknownBrokerKey } = await import("@moldau/config");
+  const mistake = keys.map(unknownBrokerKey).find(Boolean);
+  if (mistake) throw new CliError(mistake);
 }
 
 /**

@@ -1,3 +1,4 @@
+export * from "./access-input";
 export * from "./address";
 export * from "./assert";
 export * from "./backoff";

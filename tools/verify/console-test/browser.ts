@@ -15,6 +15,25 @@ const BROKEN_FIGURES = `[...document.querySelectorAll(".facts dd")].flatMap(({ f
   }),
 )`;
 
+/** What a phone does not show of the tables: hidden cells, columns beyond the edge, and words that take two lines. */
+const TABLE_FAULTS = `[
+  ...[...document.querySelectorAll("main .scroll:has(> table.rows)")].flatMap((box) =>
+    box.scrollWidth > box.clientWidth + 1 ? ["a table is too wide"] : []),
+  ...[...document.querySelectorAll("main table.rows td:not(:empty)")].flatMap((cell) => {
+    if (!cell.checkVisibility()) return cell.closest("table").checkVisibility() ? ["hides " + cell.textContent] : [];
+    const texts = document.createTreeWalker(cell, NodeFilter.SHOW_TEXT);
+    const broken = [];
+    for (let text; (text = texts.nextNode()); )
+      for (const { 0: word, index } of text.data.matchAll(/(?<=^|\\s)[a-z]{2,20}(?=\\s|$)/gi)) {
+        const range = new Range();
+        range.setStart(text, index);
+        range.setEnd(text, index + word.length);
+        if (new Set([...range.getClientRects()].map(({ top }) => top)).size > 1) broken.push("breaks " + word);
+      }
+    return broken;
+  }),
+]`;
+
 export function findChromium(): string | undefined {
   const folders = (process.env.PATH ?? "").split(delimiter);
   return folders
@@ -162,7 +181,9 @@ export class Tester {
     await shoot("narrow");
     const width = await page.evaluate<number>("document.documentElement.scrollWidth");
     const broken = await page.evaluate<string[]>(BROKEN_FIGURES);
+    const tableFaults = await page.evaluate<string[]>(TABLE_FAULTS);
     await page.setViewportSize(WIDE);
+    assert.deepEqual(tableFaults, [], `on a phone, a table of ${name} ${tableFaults.join(", ")}`);
     assert(width <= NARROW.width, `${name} is ${width} px wide on a phone`);
     assert.deepEqual(broken, [], `on a phone, ${name} breaks ${broken.join(" and ")} between digits`);
   }

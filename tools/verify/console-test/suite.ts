@@ -13,6 +13,7 @@ import { checkNetwork, whyNoNetwork } from "./checks/network";
 import { checkPages } from "./checks/pages";
 import { checkPipeline } from "./checks/pipeline";
 import { checkProducing } from "./checks/producing";
+import { checkPromises, checkVisibleSearch } from "./checks/promises";
 import { checkReading } from "./checks/reading";
 import { checkRecords } from "./checks/records";
 import { checkRights } from "./checks/rights";
@@ -41,6 +42,7 @@ const PARTS = [
   "pipeline",
   "tiering",
   "mirrors",
+  "promises",
   "rights",
   "denied",
   "service-access",
@@ -131,6 +133,7 @@ function withShop(): void {
     test("actions: topics", () => checkTopics(tester, cluster));
     test("actions: producing", () => checkProducing(tester, cluster));
     test("actions: reading", () => checkReading(tester, cluster));
+    test("actions: the visible search", () => checkVisibleSearch(tester, cluster));
     test("actions: schemas", () => checkSchemas(tester, cluster));
     test("groups", () => checkGroupKinds(tester, cluster));
     test("groups: schedules", () => checkSchedules(tester, cluster));
@@ -152,6 +155,7 @@ describeUnless(lacksBrowser && "no chromium on PATH (Debian: apt-get install chr
   if (values.record) return;
   test("rights", () => checkRights(tester));
   if (!includesLong) return;
+  test("promises", () => checkPromises(tester));
   test("tiering", () => checkTiering(tester));
   test("mirrors", () => checkMirrors(tester));
   test("denied", () => checkDenied(tester));

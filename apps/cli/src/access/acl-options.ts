@@ -1,7 +1,8 @@
 // The options of `moldau acl`, and their translation into ACLs and ACL filters.
+import { operationsOn, patternOf, principalOf } from "@moldau/base";
 import type { Acl, AclFilter, AclOperation, AclResourceType } from "@moldau/client";
 import type { Command } from "commander";
-import { CLUSTER, collect, operationsOn, roles, usageError } from "@moldau/admin-kit";
+import { CLUSTER, collect, roles, usageError } from "@moldau/admin-kit";
 
 export interface AclOptions {
   user?: string[];
@@ -36,9 +37,6 @@ export function declareRights(command: Command): Command {
     .option("--host <address>", "apply only to clients at this address", collect);
 }
 
-/** Turns `alice` into `User:alice`. A name that already has a principal type stays as it is. */
-export const principalOf = (user: string): string => (/^[A-Z]\w*:/.test(user) ? user : `User:${user}`);
-
 type Resource = Required<Pick<Acl, "resourceType" | "resourceName" | "patternType">> & {
   resourceType: AclResourceType;
 };
@@ -46,12 +44,7 @@ type Resource = Required<Pick<Acl, "resourceType" | "resourceName" | "patternTyp
 export function resourcesOf({ topic, group, transactionalId, cluster }: AclOptions): Resource[] {
   const named = { topic, group, "transactional-id": transactionalId } as const;
   const resources = (Object.keys(named) as (keyof typeof named)[]).flatMap((resourceType) =>
-    (named[resourceType] ?? []).map((name): Resource => {
-      const isPrefix = name.length > 1 && name.endsWith("*");
-      return isPrefix
-        ? { resourceType, resourceName: name.slice(0, -1), patternType: "prefixed" }
-        : { resourceType, resourceName: name, patternType: "literal" };
-    }),
+    (named[resourceType] ?? []).map((name): Resource => ({ resourceType, ...patternOf(name) })),
   );
   return cluster
     ? [...resources, { resourceType: "cluster", resourceName: CLUSTER, patternType: "literal" }]

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { aclMistake, KafkaError } from "@moldau/base";
 import type { Acl, Admin } from "@moldau/client";
 import type { Command } from "commander";
 import { CliError, examples, hasCode, plural, printable, type Session, table, usageError } from "@moldau/admin-kit";
@@ -60,6 +60,8 @@ async function add(session: Session, { dryRun = false, ...options }: AclOptions 
       "name a resource and what to allow, such as --topic orders --producer, --group billing --consumer, or --cluster --allow describe",
     );
   }
+  const mistake = acls.map(aclMistake).find(Boolean);
+  if (mistake) throw usageError(mistake);
   if (options.consumer && options.group === undefined) {
     await session.note("without --group, only a consumer that commits no offsets can read");
   }

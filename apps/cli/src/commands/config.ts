@@ -1,7 +1,7 @@
 import type { ConfigEntry, ConfigResourceName } from "@moldau/client";
 import { type Command, Option } from "commander";
 import { CliError, examples, parseConfigs, type Session, table, usageError } from "@moldau/admin-kit";
-import { mistypedBrokerKeys, withConfigKeys } from "../nearest";
+import { checkBrokerKeys, withConfigKeys } from "../nearest";
 
 const types = ["topic", "broker", "broker-logger", "group", "client-metrics"] as const;
 
@@ -187,14 +187,11 @@ async function change(
   changes: Readonly<Record<string, string | null>>,
   { dryRun = false }: { dryRun?: boolean },
 ): Promise<void> {
+  if (resource.type === "broker") await checkBrokerKeys(Object.keys(changes).filter((key) => changes[key] !== null));
   await session.withAdmin((admin) => {
     const alter = () => admin.alterConfigs(resource, changes, { validateOnly: dryRun });
     return resource.type === "topic" ? withConfigKeys(Object.keys(changes), alter) : alter();
   });
-  if (resource.type === "broker") {
-    const keys = Object.keys(changes).filter((key) => changes[key] !== null);
-    for (const warning of await mistypedBrokerKeys(keys)) await session.terminal.notes.write(`moldau: ${warning}\n`);
-  }
   const changeTexts = Object.entries(changes).map(([key, value]) =>
     value === null ? `${key} unset` : `${key}=${value}`,
   );

@@ -36,8 +36,7 @@ it("changes the named jobs at once, but all jobs in a state only with --execute"
   const cancelJobs = jest.fn(async (_: string, _jobs: unknown) => ({ done: 2, running: 1, finished: 0 }));
   const calls = {
     cancelJobs,
-    listJobs: async () => [],
-    describeShareGroupOffsets: async () => [{ waiting: 1, delayed: 3 }],
+    countJobs: async (_: string, { state }: { state: string }) => (state === "delayed" ? 3 : 0),
   };
   const cancel = (...args: string[]) => moldau(["cancel-jobs", "mailers", ...args], calls);
   expect(await cancel()).toMatchObject({ status: 2 });

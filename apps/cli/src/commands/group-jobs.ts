@@ -154,7 +154,7 @@ function changeManyJobs(parent: Command, session: Session): void {
         if (!hasOneSelection)
           throw usageError("select the jobs either with --state, or by TOPIC:PARTITION:OFFSET and --id");
         if (state !== undefined && !execute) {
-          const jobs = await countJobs(session, groupId, state);
+          const jobs = await session.withAdmin((admin) => admin.countJobs(groupId, { state }));
           const text = () => `would ${verb} ${plural(jobs, "job")}; add --execute to do so`;
           return session.print({ data: { groupId, executed: false, jobs }, text });
         }
@@ -166,16 +166,6 @@ function changeManyJobs(parent: Command, session: Session): void {
         await session.print({ data: { groupId, executed: true, ...totals }, text: () => totalsText(totals, done) });
       });
   }
-}
-
-async function countJobs(session: Session, groupId: string, state: "waiting" | "delayed" | "all"): Promise<number> {
-  const partitions = await session.withAdmin(async (admin) => {
-    // This rejects a group that does not exist.
-    await admin.listJobs(groupId, { jobIds: [] });
-    return admin.describeShareGroupOffsets(groupId);
-  });
-  const counted = state === "all" ? (["waiting", "delayed"] as const) : [state];
-  return partitions.flatMap((at) => counted.map((each) => at[each] ?? 0)).reduce((sum, jobs) => sum + jobs, 0);
 }
 
 function progressOf(session: Session, done: string): (totals: JobChanges) => void {

@@ -1,6 +1,17 @@
 import { compareText, decodeFile } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import { NothingToShift, planReset, type Reset, type ResetTarget, type TopicPartition } from "@moldau/inspect";
+import {
+  applyReset,
+  effectText,
+  type GroupOffsets,
+  NothingToShift,
+  offsetsOfGroup,
+  planReset,
+  resetEffect,
+  type ResetPlan,
+  type ResetTarget,
+  type TopicPartition,
+} from "@moldau/inspect";
 import type { Command } from "commander";
 import {
   CliError,
@@ -15,7 +26,6 @@ import {
   wholeNumber,
 } from "@moldau/admin-kit";
 import { withTopic } from "../nearest";
-import { type GroupOffsets, offsetsOfGroup } from "../groups/group-offsets";
 import { formatOffsetsFile, parseOffsetsFile } from "../groups/offsets-file";
 import { parseTopicScope } from "../groups/topic-scope";
 
@@ -91,19 +101,15 @@ async function run(session: Session, groupId: string, options: Options): Promise
     await session.terminal.notes.write(`warning: ${warning}\n`);
   }
   const execute = options.execute === true;
-  const resets = await session.withAdmin(async (admin) => {
+  const { resets, jobs, jobsText } = await session.withAdmin(async (admin) => {
     const group = await offsetsOfGroup(admin, groupId, options.share === true);
     if (execute) requireNoMembers(groupId, group);
-    const planned = await planOf(admin, { groupId, committed: await group.read() }, options, target);
-    if (execute) {
-      const offsets = planned.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
-      const isForward = planned.some(({ before, after }) => before !== null && after > before);
-      // A forward shift only skips records, so finished jobs stay finished. As in Kafka, any other target redelivers all records
-      // from the new offset on.
-      const keepFinished = isForward && target.kind === "shift";
-      await group.write(offsets, { keepFinished });
-    }
-    return planned;
+    const plan = await planOf(admin, { groupId, committed: await group.read() }, options, target);
+    // The change of an offset shows what a consumer group reads again, but not which jobs of a queue run again.
+    const jobs = group.isShare && !options.export ? await resetEffect(admin, group, plan) : undefined;
+    if (execute) await applyReset(group, plan);
+    const jobsText = jobs ? `the group ${execute ? "will" : "would"} ${effectText(jobs, group)}\n` : "";
+    return { resets: plan.offsets, jobs, jobsText };
   });
   if (options.export) {
     const offsets = resets.map(({ topic, partition, after }) => ({ topic, partition, offset: after }));
@@ -111,7 +117,7 @@ async function run(session: Session, groupId: string, options: Options): Promise
     return;
   }
   await session.print({
-    data: { groupId, executed: execute, offsets: resets },
+    data: { groupId, executed: execute, offsets: resets, ...(jobs && { jobs }) },
     text: async () => {
       const rows = resets.map(({ topic, partition, before, after, clamped }) => [
         topic,
@@ -123,7 +129,7 @@ async function run(session: Session, groupId: string, options: Options): Promise
       ]);
       const head = ["TOPIC", "PARTITION", "BEFORE", "AFTER", "CHANGE", ""];
       const what = `${plural(resets.length, "offset")} of group ${groupId}`;
-      return `${await table(head, rows)}\n\n${execute ? `reset ${what}` : `would reset ${what}; add --execute to apply the change`}`;
+      return `${await table(head, rows)}\n\n${jobsText}${execute ? `reset ${what}` : `would reset ${what}; add --execute to apply the change`}`;
     },
   });
 }
@@ -184,7 +190,7 @@ async function planOf(
   { groupId, committed }: { groupId: string; committed: readonly (TopicPartition & { offset: number })[] },
   options: Options,
   target: ResetTarget,
-): Promise<Reset[]> {
+): Promise<ResetPlan> {
   const partitions = await scopeOf(admin, options, target, committed);
   if (partitions.length === 0)
     throw new CliError(`group ${groupId} has no committed offsets; name topics with --topic`);

@@ -1,3 +1,4 @@
+import { quotaMistake } from "@moldau/base";
 import type { QuotaEntity } from "@moldau/client";
 import type { Command } from "commander";
 import { examples, type Session, table, usageError } from "@moldau/admin-kit";
@@ -89,6 +90,9 @@ async function change(
   changes: Readonly<Record<string, number | null>>,
 ): Promise<void> {
   const entity = entityOf(who);
+  // A quota that applies to no client can still be removed.
+  const mistake = Object.values(changes).some((value) => value !== null) && quotaMistake(entity);
+  if (mistake) throw usageError(mistake);
   await session.withAdmin((admin) => admin.alterClientQuotas(entity, changes, { validateOnly: dryRun }));
   const changeTexts = Object.entries(changes).map(([key, value]) =>
     value === null ? `${key} unset` : `${key}=${value}`,

@@ -64,6 +64,8 @@ export function scheduleCommands(program: Command, session: Session): void {
         await session.note(
           "an overdue schedule needs a running instance that can send its jobs; start one, or remove it",
         );
+      if (schedules.some(({ state }) => state === "orphaned"))
+        await session.note("the topic of an orphaned schedule was deleted; create it again, or remove the schedule");
     });
 
   const commandOf = (verb: string, { description, example }: Record<"description" | "example", string>) =>

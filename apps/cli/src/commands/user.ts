@@ -1,3 +1,4 @@
+import { userMistake } from "@moldau/base";
 import type { Admin, ScramChange, ScramMechanism } from "@moldau/client";
 import { type Command, Option } from "commander";
 import { CliError, examples, plural, type Session, table, usageError } from "@moldau/admin-kit";
@@ -76,6 +77,8 @@ async function create(
   { mechanism, passwordFile: file, tenant, tenantAdmin = false }: CreateOptions,
 ): Promise<void> {
   if (tenantAdmin && tenant === undefined) throw usageError("--tenant-admin needs --tenant");
+  const mistake = userMistake(user);
+  if (mistake) throw usageError(mistake);
   await session.withAdmin(async (admin) => {
     if ((await mechanismsOf(admin, user)).length > 0) {
       throw new CliError(`user ${user} already exists; change the password with moldau user passwd ${user}`);

@@ -20,24 +20,19 @@ export {
 } from "@moldau/health";
 export { type DeadLetterOrigin, deadLetterOrigin } from "./dead-letter";
 export { type GroupLag, type PartitionLag, readGroupLag } from "./group-lag";
+export { type GroupOffsets, offsetsOfGroup } from "./group-offsets";
 export { examineHealth, logDirsOf, readHealthFacts } from "./health-facts";
 export { readHotKeys } from "./hot-keys";
 export { type CopiedShares, type MirrorSample, readCopiedShares, secondsToCatchUp } from "./mirror-progress";
 export { endOffsetsWhereKnown, firstOffsetsWhereKnown } from "./offsets";
-export {
-  type DeadLetterSummary,
-  deadLetterTopicOf,
-  type QueuePartition,
-  type QueueSummary,
-  readQueue,
-  shareGroupOf,
-} from "./queue";
+export { type DeadLetterSummary, deadLetterTopicOf, type QueuePartition, type QueueSummary, readQueue } from "./queue";
 export { type RedriveOptions, type RedriveResult, redrive } from "./redrive";
 export { RedriveError } from "./redrive-progress";
 export { envelopeOf, type RecordEnvelope } from "./record-envelope";
-export { NothingToShift, planReset, type Reset, type ResetTarget } from "./reset-plan";
+export { effectText, resetEffect } from "./reset-effect";
+export { applyReset, NothingToShift, planReset, type ResetPlan, type ResetTarget } from "./reset-plan";
 export { type PartitionSkew, percentOf, readSkew, SKEW_PERIOD_MS, type TopicSkew } from "./skew";
-export { readStreamsGroup, type StreamsGroupLag, streamsGroupOf } from "./streams-group";
+export { readStreamsGroup, type StreamsGroupLag } from "./streams-group";
 export { CLI, serviceTracesPath, type Span } from "./span";
 export {
   isWait,

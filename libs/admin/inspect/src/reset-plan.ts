@@ -1,6 +1,7 @@
 // Computes new offsets of a group, partition by partition.
 import type { Admin } from "@moldau/client";
 import { partitionName, type TopicPartition } from "@moldau/health";
+import type { GroupOffsets } from "./group-offsets";
 
 export type ResetTarget =
   | { kind: "earliest" }
@@ -28,6 +29,12 @@ export interface Reset extends TopicPartition {
   clamped: boolean;
 }
 
+export interface ResetPlan {
+  offsets: Reset[];
+  /** A share group's finished jobs stay finished where its start offset moves forward. */
+  keepFinished: boolean;
+}
+
 export class NothingToShift extends Error {
   override name = "NothingToShift";
 }
@@ -40,14 +47,14 @@ export async function planReset(
     partitions,
     committed,
   }: { partitions: readonly TopicPartition[]; committed: readonly (TopicPartition & { offset: number })[] },
-): Promise<Reset[]> {
+): Promise<ResetPlan> {
   const before = new Map(committed.map((at) => [partitionName(at), at.offset]));
   const [earliest, latest, atTime] = await Promise.all([
     admin.listOffsets(partitions, "earliest"),
     admin.listOffsets(partitions, "latest"),
     target.kind === "time" ? admin.listOffsets(partitions, target.timestampMs) : new Map<string, number>(),
   ]);
-  return partitions.flatMap((at) => {
+  const offsets = partitions.flatMap((at) => {
     const name = partitionName(at);
     const reset = resetOf(at, target, {
       earliest: earliest.get(name) ?? 0,
@@ -57,6 +64,15 @@ export async function planReset(
     });
     return reset === undefined ? [] : [reset];
   });
+  // A forward shift only skips records. As in Kafka, any other target redelivers all records from the new offset on.
+  return { offsets, keepFinished: target.kind === "shift" && target.by > 0 };
+}
+
+export function applyReset(group: GroupOffsets, { offsets, keepFinished }: ResetPlan): Promise<void> {
+  return group.write(
+    offsets.map(({ topic, partition, after }) => ({ topic, partition, offset: after })),
+    { keepFinished },
+  );
 }
 
 /** The new offset of one partition; undefined if the target does not include the partition. */

@@ -4,6 +4,7 @@ export { listenerProblems, protocolsOf } from "./checks/listener-problems";
 export { checkResource, definitionsOf, type ResourceProblem, type WantedConfig } from "./checks/resource-problem";
 export { securityProblems } from "./checks/security-problems";
 export { remoteStorageProblems } from "./checks/tiering-problems";
+export { unknownBrokerKey } from "./checks/unknown-key";
 export type * from "./config";
 export { CLIENT_METRICS_INTERVAL_MS } from "./definitions/client-metrics-definitions";
 export {

@@ -9,6 +9,7 @@ import { httpErrorOf } from "./errors";
 import { ClusterReports, type Options } from "./cluster-reports";
 import { connectorConfigReads, connectorRuns } from "./connect/configuration";
 import { connectorReads } from "./connect/status";
+import { accountReads, accountWrites } from "./pages/accounts";
 import { clusterReads } from "./pages/cluster";
 import { consumerReads } from "./pages/consumers";
 import { groupReads, groupWrites } from "./pages/groups";
@@ -50,6 +51,7 @@ const reads: Readers = {
   ...consumerReads,
   ...scheduleReads,
   ...settingReads,
+  ...accountReads,
   ...schemaReads,
   ...comparisonReads,
   ...traceReads,
@@ -66,6 +68,7 @@ const writes: Writers = {
   ...jobWrites,
   ...queueWrites,
   ...settingWrites,
+  ...accountWrites,
   ...scheduleWrites,
 };
 
@@ -127,26 +130,21 @@ export function openConsole(options: Options): {
         const ctx = await runnerOf(request);
         const input = await bodyOf(request);
         logRun(name, ctx, request);
-        // A connection test can take longer than the admin port waits. The request to the worker has its own limit.
-        const prolonging = setInterval(() => response.emit(PROLONG_EVENT), PROLONG_MS);
-        try {
-          return await run(input, ctx);
-        } finally {
-          clearInterval(prolonging);
-          ctx.cache.clear();
-        }
+        return prolonged(response, run(input, ctx)).finally(() => ctx.cache.clear());
       }),
     ),
     ...Object.entries(reads).map(([name, read]) =>
-      api("GET", name, async ({ request, query }) => read(query, await contexts.of(request))),
+      api("GET", name, async ({ request, response, query }) =>
+        prolonged(response, read(query, await contexts.of(request))),
+      ),
     ),
     ...Object.entries(writes).map(([name, write]) =>
-      api("POST", name, async ({ request }) => {
+      api("POST", name, async ({ request, response }) => {
         const ctx = await contexts.of(request);
         if (!settings.allowsWrites)
           throw new HttpError(403, "this console is read-only; moldau.console.writes=true allows changes");
-        const result = await write(await bodyOf(request), ctx);
-        ctx.cache.clear();
+        // A change that fails may have been made in part.
+        const result = await prolonged(response, write(await bodyOf(request), ctx)).finally(() => ctx.cache.clear());
         // The cluster's audit log has the details, but the console's address instead of the browser's.
         log.info(
           { change: name, principal: ctx.principal, from: request.socket.remoteAddress },
@@ -171,6 +169,12 @@ export function openConsole(options: Options): {
       return contexts.close();
     },
   };
+}
+
+/** A connection test, or a count or change of many jobs, can take longer than the admin port waits. Their requests have limits of their own. */
+function prolonged(response: ServerResponse, work: Promise<unknown>): Promise<unknown> {
+  const prolonging = setInterval(() => response.emit(PROLONG_EVENT), PROLONG_MS);
+  return work.finally(() => clearInterval(prolonging));
 }
 
 function api(method: Route["method"], name: string, handle: Route["handle"]): Route {

@@ -1,10 +1,11 @@
-export * from "./acl-words";
 export type * from "./balancer";
 export type * from "./connect";
+export * from "./labels";
 export type * from "./mirrors";
 export type * from "./pipeline";
 export * from "./process";
 export * from "./quantities";
+export * from "./quotas";
 export * from "./records";
 export type * from "./routes";
 export * from "./schemas";

@@ -11,7 +11,7 @@ import type { QueryRow, SqlCatalog } from "./sql";
 import type * as View from "./views";
 
 export interface PageQuery {
-  /** Only rows that contain this text, whatever its case. */
+  /** Only rows that show this text, whatever its case. */
   q?: string;
   /** Pages count from 1. */
   page?: number;
@@ -35,7 +35,7 @@ export interface Reads {
   load: Route<{ node?: number }, LoadSample[]>;
   /** Null for a cluster without tiered storage. */
   "object-store": Route<object, View.ObjectStore | null>;
-  nodes: Route<PageQuery, Page<View.NodeRow>>;
+  nodes: Route<PageQuery & { role?: "broker" | "gateway"; node?: string }, Page<View.NodeRow>>;
   services: Route<PageQuery, Page<View.ServiceRow>>;
   balancer: Route<object, Balancer>;
   "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;
@@ -62,21 +62,20 @@ export interface Reads {
   offsets: Route<PageQuery & { group: string }, Page<View.OffsetRow>>;
   members: Route<PageQuery & { group: string }, Page<View.MemberRow>>;
   /** The first jobs of a share group. `isCut` is set if there may be more. */
-  jobs: Route<
-    PageQuery & { group: string; state?: View.JobRow["state"]; jobId?: string },
-    Page<View.JobRow> & { isCut: boolean }
-  >;
-  "reset-preview": Route<View.ResetQuery, View.ResetRow[]>;
+  jobs: Route<PageQuery & View.JobFilter, Page<View.JobRow> & { isCut: boolean }>;
+  "all-jobs-preview": Route<View.JobFilter & Pick<View.AllJobs, "state">, View.JobsPreview>;
+  "reset-preview": Route<View.ResetQuery, View.ResetPreview>;
   configs: Route<PageQuery & View.ConfigResource, Page<View.ConfigRow>>;
   /** The keys that can be set on topics, or for all brokers. */
   "config-keys": Route<{ type: "topic" | "broker" }, View.ConfigKey[]>;
-  schedules: Route<PageQuery, Page<View.ScheduleRow>>;
+  schedules: Route<PageQuery & { topic?: string }, Page<View.ScheduleRow>>;
   quotas: Route<PageQuery, Page<View.QuotaRow>>;
   /** One row for each limit of each tenant that the user may see. */
-  tenants: Route<PageQuery, Page<View.TenantLimitRow>>;
+  tenants: Route<PageQuery & { tenant?: string }, Page<View.TenantLimitRow>>;
   offers: Route<PageQuery, Page<View.TopicOfferRow>>;
   users: Route<PageQuery, Page<View.UserRow>>;
-  acls: Route<PageQuery, Page<View.AclRow>>;
+  /** `principal` is compared exactly. */
+  acls: Route<PageQuery & { principal?: string }, Page<View.AclRow>>;
   subjects: Route<PageQuery, Page<Registry.SubjectRow>>;
   schema: Route<{ subject: string; version?: number }, Registry.Schema>;
   "schema-example": Route<{ subject: string; version?: number; message?: string }, Registry.SchemaExample>;
@@ -121,21 +120,22 @@ export interface Writes {
   /** `count` is the new total. */
   "add-partitions": Route<{ topic: string; count: number }, void>;
   "empty-topic": Route<{ topic: string }, void>;
-  "delete-topic": Route<{ topic: string }, void>;
+  "delete-topic": Route<{ topic: string; removesSchedules?: boolean }, void>;
   "register-schema": Route<Registry.NewSchema, { version: number }>;
   "set-compatibility": Route<{ subject?: string; level: string | null }, void>;
-  /** The rows of a preview. Rejected if the group has committed since. */
-  reset: Route<{ group: string; offsets: View.ResetRow[]; isShift?: boolean }, void>;
+  /** Applies a preview. Rejected if the group has committed offsets or finished jobs since. */
+  reset: Route<{ group: string } & View.ResetPreview, void>;
+  "all-jobs": Route<View.AllJobs, View.ChangedJobs>;
   /** Rejected if the job is running or finished. */
   job: Route<{ group: string; action: "cancel" | "run" } & Pick<View.JobRow, "topic" | "partition" | "offset">, void>;
-  /** Changes all jobs in a state. */
-  "all-jobs": Route<{ group: string; action: "cancel" | "run"; state: "waiting" | "delayed" }, void>;
   queue: Route<{ group: string; action: "pause" | "resume" }, void>;
   /** A duration or a size may have a unit. */
   config: Route<View.ConfigResource & { key: string; value: string | null }, void>;
   schedule: Route<{ topic: string; name: string; action: "pause" | "resume" | "trigger" | "remove" }, void>;
-  quota: Route<Omit<View.QuotaRow, "value"> & { value: number | null }, void>;
-  user: Route<{ user: string; mechanism: string; password: string | null }, void>;
+  /** A limit may have a unit. A quota or user that `isNew` does not replace an existing one. */
+  quota: Route<Omit<View.QuotaRow, "value"> & { value: string | null; isNew?: boolean }, void>;
+  user: Route<{ user: string; mechanism: string; password: string | null; isNew?: boolean }, void>;
+  /** Takes names as people write them, such as `alice` for `User:alice`, and `orders-*` for a prefix. */
   "add-acl": Route<View.AclRow, void>;
   "remove-acl": Route<View.AclRow, void>;
 }

@@ -50,7 +50,7 @@ export interface TopicRow {
 export type ObjectStore = RemoteLog & Omit<TieringReport, "topics">;
 
 export interface Topic extends TopicRow {
-  /** The user's permissions on the topic, in the words of `aclOperations`. */
+  /** The user's permissions on the topic, such as `describe-configs`. */
   operations: string[];
   /** The values are those of the topic's configuration. */
   policy: { cleanup: string[]; retentionMs: string; retentionBytes: string } | null;
@@ -161,12 +161,39 @@ export interface JobRow {
   value: string | null;
 }
 
+export interface JobFilter {
+  group: string;
+  state?: JobRow["state"];
+  jobId?: string;
+  q?: string;
+}
+
+export type JobPlace = Pick<JobRow, "topic" | "partition" | "offset">;
+
+export interface JobsPreview {
+  count: number;
+  /** The jobs that match a text or an id; absent if the filter has only a state. */
+  jobs?: JobPlace[];
+  /** Whether further jobs may match, which were not examined. */
+  isCut: boolean;
+}
+
+/** Changes the `jobs` of a preview, or else all jobs in the state. */
+export interface AllJobs extends Pick<JobsPreview, "jobs"> {
+  group: string;
+  action: "cancel" | "run";
+  state: "waiting" | "delayed";
+}
+
+/** Running and finished jobs were not changed. */
+export type ChangedJobs = Record<"done" | "running" | "finished", number>;
+
 export interface ScheduleRow {
   topic: string;
   name: string;
   cron: string;
   timeZone: string;
-  state: "active" | "paused" | "overdue" | "ended";
+  state: "active" | "paused" | "overdue" | "ended" | "orphaned";
   lastRunMs: number | null;
   nextRunMs: number | null;
 }
@@ -201,6 +228,15 @@ export interface ResetRow {
   clamped: boolean;
 }
 
+export interface ResetPreview {
+  offsets: ResetRow[];
+  /** A share group's finished jobs stay finished. */
+  keepFinished: boolean;
+  /** The records that the group would receive again, and the unfinished ones that it would never receive. */
+  effect: { repeated: number; skipped: number; isEstimate: boolean };
+  summary: string;
+}
+
 export interface ConfigResource {
   type: "topic" | "broker" | "group";
   /** The name is empty for all brokers. */
@@ -226,6 +262,8 @@ export interface ConfigRow extends ConfigKey {
   /** Set on this resource itself, so that it can be removed here. */
   isOwn: boolean;
   isReadOnly: boolean;
+  /** A broker key that no node reads. Its value is hidden, because it could be the password of a plug-in. */
+  isUnknown: boolean;
 }
 
 export interface QuotaRow {

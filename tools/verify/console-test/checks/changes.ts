@@ -52,7 +52,7 @@ export async function checkChanges(tester: Tester, cluster: Cluster): Promise<vo
     const value = async () =>
       (await admin.describeConfigs({ type: "topic", name: "orders" })).find(({ name }) => name === "segment.ms")?.value;
     await tester.open(cluster, "topics/orders/configuration?q=segment.ms");
-    await tester.press("Edit");
+    await tester.press("Edit", tester.rows.first());
     await tester.fill({ value: "soon" });
     await tester.press("Save");
     await tester.sees("is neither a number of ms");

@@ -93,15 +93,15 @@ async function checkQueue(tester: Tester, cluster: Cluster): Promise<void> {
     await tester.page.getByLabel("Find a job by its id").fill(reminders[1]!.jobId);
     await until("one job is listed", async () => (await tester.rows.count()) === 1);
     await tester.sees("jobs:0:13");
-    const changeAll = async (label: string) => {
+    const changeAll = async (label: string, action: string) => {
       await tester.open(cluster, `${path}/jobs?state=delayed`);
       await tester.press(label);
-      await tester.submit(label);
+      await tester.press(action);
       await tester.sees("The group has no delayed jobs.");
     };
-    await changeAll("Cancel all");
+    await changeAll("Cancel all", "Cancel 2 jobs");
     await delay();
-    await changeAll("Run all now");
+    await changeAll("Run all now", "Run 2 jobs now");
     const jobs = await admin.listJobs(groupId, { jobIds: ["first"] });
     assert.deepEqual(
       jobs.map(({ offset, state }) => ({ offset, state })),

@@ -4,7 +4,7 @@
 import { constants, existsSync } from "node:fs";
 import { access, mkdir, rename, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { KafkaError } from "@moldau/base";
+import { aclMistake, KafkaError, quotaMistake, userMistake } from "@moldau/base";
 import type { AclFilter, Admin, ClientOptions } from "@moldau/client";
 import { aclName, aclOf, credentialOf, entityName, entityOf } from "../planner/names";
 import { type Change, fieldsFrom, keyOf, type Resource } from "../planner/resource";
@@ -17,6 +17,11 @@ export const alterCheck = (admin: Admin) =>
     const { cluster } = await admin.authorizedOperations([]);
     if (!cluster.includes("alter")) throw new Error("this user lacks the permission alter on the cluster");
   });
+
+/** Rejects a new resource that could never take effect. One that exists already does not stop the other changes. */
+function rejectIfNew({ action }: Change, mistake: string | undefined): void {
+  if (action === "create" && mistake !== undefined) throw new Error(mistake);
+}
 
 export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: ReadonlyMap<string, Resource>): Driver {
   const requireAlter = alterCheck(admin);
@@ -48,6 +53,7 @@ export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: Rea
     },
     async check(change) {
       const { declared } = change;
+      rejectIfNew(change, userMistake(credentialOf(change.name).user));
       await requireAlter();
       if (await changesOwnPassword(change)) {
         throw new Error(
@@ -100,7 +106,10 @@ export function quotaDriver(admin: Admin): Driver {
       const [found] = await admin.describeClientQuotas(entityOf(name), { strict: true });
       return found && { fields: fieldsFrom(found.quotas) };
     },
-    check: (change) => write(change, true),
+    async check(change) {
+      rejectIfNew(change, quotaMistake(entityOf(change.name)));
+      await write(change, true);
+    },
     write: (change) => write(change, false),
   };
 }
@@ -137,6 +146,7 @@ export function aclDriver(admin: Admin, { sasl }: ClientOptions): Driver {
       return found && { fields: {}, revision: found.id };
     },
     async check(change) {
+      rejectIfNew(change, aclMistake(aclOf(change.name)));
       await requireAlter();
       if (sasl && "username" in sasl && restricts(change, sasl.username)) {
         throw new Error(

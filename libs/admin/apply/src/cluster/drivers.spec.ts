@@ -1,7 +1,7 @@
 import type { Admin } from "@moldau/client";
 import { withReplicaCount } from "../planner/replicas";
 import type { Change, Resource } from "../planner/resource";
-import { aclDriver, userDriver } from "./access";
+import { aclDriver, quotaDriver, userDriver } from "./access";
 import { brokerCount, brokersForNewReplicas } from "./brokers";
 
 const admin = {
@@ -20,6 +20,19 @@ const admin = {
 test("a broker that is down or draining counts, but gets no replica", async () => {
   expect(await brokerCount(admin)).toBe(4);
   expect(withReplicaCount([{ replicas: [1], isr: [1] }], 2, await brokersForNewReplicas(admin))).toEqual([[1, 4]]);
+});
+
+test.each([
+  [aclDriver, "allow user:bob read topic literal orders *", "write User:bob"],
+  [aclDriver, 'allow "User:bob " read topic literal orders *', "ends with a space"],
+  [aclDriver, "allow User:bob read topic literal ord* *", "prefix pattern"],
+  [userDriver, "bob  (SCRAM-SHA-512)", "ends with a space"],
+  [quotaDriver, "user User:bob", "written as a principal"],
+])("a resource that could have no effect is not created, but can be deleted (%#)", async (driverOf, name, mistake) => {
+  const driver = driverOf({ ...admin, alterClientQuotas: async () => {} }, { bootstrap: [] }, new Map());
+  const check = (action: Change["action"]) => driver.check({ name, action, differences: [] } as unknown as Change, []);
+  await expect(check("create")).rejects.toThrow(mistake);
+  await check("delete");
 });
 
 test("a run does not remove its own access", async () => {

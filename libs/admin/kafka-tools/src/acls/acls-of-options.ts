@@ -1,6 +1,7 @@
 // Turns the options of kafka-acls into resources and their ACL entries.
 import type { Acl, AclFilter, AclOperation, AclResourceType } from "@moldau/client";
-import { CLUSTER, operationsOn, roles } from "@moldau/admin-kit";
+import { CLUSTER, roles } from "@moldau/admin-kit";
+import { operationsOn } from "@moldau/base";
 import type { Options } from "../options";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { javaName } from "./java-names";

@@ -4,7 +4,7 @@ import { CHANGED_JOBS_MAX, type JobAction, type JobOutcome, type JobState } from
 import type { ChangeJobsOptions, JobChange, JobChanges, JobPosition, JobReference, JobSelection } from "../api";
 import type { Cluster } from "../cluster";
 import { invalid } from "../share/read-share-options";
-import { partitionName } from "../topic-partition";
+import { partitionName, type TopicPartition } from "../topic-partition";
 import { changeOffsets, ensureGroup, listRanges } from "./job-calls";
 import { findJobs, readJobIds, unfinishedPartitions } from "./jobs";
 import { listOffsets } from "./list-offsets";
@@ -41,7 +41,8 @@ export async function changeJobs(
     onProgress?.({ ...totals });
   };
   if (!Array.isArray(selection)) {
-    for await (const outcomes of changeInStates(cluster, change, readStates(selection))) count(outcomes);
+    for await (const { at, offsets } of jobsInStates(cluster, change.groupId, readStates(selection)))
+      count(await changeOffsets(cluster, change, at, offsets));
     return totals;
   }
   const { positions, missingIds } = await positionsOf(cluster, change.groupId, selection as readonly JobReference[]);
@@ -54,6 +55,14 @@ export async function changeJobs(
   return totals;
 }
 
+/** Counts the jobs that `changeJobs` would find for this state. */
+export async function countJobs(cluster: Cluster, groupId: string, selection: unknown): Promise<number> {
+  const states = readStates(selection).filter((state) => state !== "running");
+  let total = 0;
+  for await (const { offsets } of jobsInStates(cluster, groupId, states)) total += offsets.length;
+  return total;
+}
+
 /** Parses a selection of jobs strictly, because a misspelled selection must not change all jobs. */
 function readStates(selection: unknown): JobState[] {
   const { state, ...others } = (selection ?? {}) as { state?: unknown };
@@ -64,25 +73,32 @@ function readStates(selection: unknown): JobState[] {
   throw invalid('expected a list of jobs, or { state } with "waiting", "delayed" or "all"');
 }
 
-/** Changes all jobs in these states. It stops at the end offsets from before the first change, however fast producers add jobs. */
-async function* changeInStates(cluster: Cluster, change: Change, states: JobState[]): AsyncGenerator<JobOutcome[]> {
-  await ensureGroup(cluster, change.groupId);
-  const partitions = await unfinishedPartitions(cluster, change.groupId);
+/**
+ * Yields the jobs in these states, as many at a time as one request can change. It stops at the end offsets from its start, however
+ * fast producers add jobs.
+ */
+async function* jobsInStates(
+  cluster: Cluster,
+  groupId: string,
+  states: JobState[],
+): AsyncGenerator<{ at: TopicPartition; offsets: number[] }> {
+  await ensureGroup(cluster, groupId);
+  const partitions = await unfinishedPartitions(cluster, groupId);
   const ends = await listOffsets(cluster, partitions, "latest");
   for (const at of partitions) {
     const endOffset = ends.get(partitionName(at))!;
     // The listing is paged, and `nextOffset` is -1 after the last page.
     for (let offset = 0; offset >= 0 && offset < endOffset;) {
       const query = { states, rangesMax: CHANGED_JOBS_MAX };
-      const { ranges, nextOffset } = await listRanges(cluster, change.groupId, { ...at, offset }, query);
+      const { ranges, nextOffset } = await listRanges(cluster, groupId, { ...at, offset }, query);
       const offsets: number[] = [];
       for (const { firstOffset, lastOffset } of ranges) {
         for (let each = firstOffset; each <= Math.min(lastOffset, endOffset - 1); each++) {
           offsets.push(each);
-          if (offsets.length === CHANGED_JOBS_MAX) yield changeOffsets(cluster, change, at, offsets.splice(0));
+          if (offsets.length === CHANGED_JOBS_MAX) yield { at, offsets: offsets.splice(0) };
         }
       }
-      if (offsets.length > 0) yield changeOffsets(cluster, change, at, offsets);
+      if (offsets.length > 0) yield { at, offsets };
       offset = nextOffset;
     }
   }

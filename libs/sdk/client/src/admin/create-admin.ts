@@ -7,7 +7,7 @@ import { scheduleAdmin } from "../schedules/schedule-admin";
 import { addRaftVoter, describeCluster, describeQuorum, features, removeRaftVoter } from "./cluster-info";
 import { alterConfigs, describeConfigs, topicConfigValues } from "./configs";
 import { commitOffsets, committedOffsets, deleteGroup, describeGroups, listGroups } from "./groups";
-import { changeJob, changeJobs } from "./change-jobs";
+import { changeJob, changeJobs, countJobs } from "./change-jobs";
 import { alterClientQuotas, describeClientQuotas } from "./client-quotas";
 import {
   createDelegationToken,
@@ -117,6 +117,7 @@ export function adminOf(cluster: Cluster): Admin {
     resumeQueue: async (queue) => setQueuePaused(cluster, groupIdOf(queue), false),
     listJobs: async (queue, options) => listJobs(cluster, groupIdOf(queue), options),
     getJob: async (queue, jobId) => (await listJobs(cluster, groupIdOf(queue), { jobIds: [jobId], limit: 1 }))[0],
+    countJobs: async (queue, jobs) => countJobs(cluster, groupIdOf(queue), jobs),
     cancelJob: async (queue, job) => changeJob(cluster, { groupId: groupIdOf(queue), action: "cancel" }, job),
     cancelJobs: async (queue, jobs, options) =>
       changeJobs(cluster, { groupId: groupIdOf(queue), action: "cancel" }, jobs, options),

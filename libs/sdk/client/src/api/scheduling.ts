@@ -60,8 +60,11 @@ export interface ScheduleDescription extends ScheduleName {
   key: Uint8Array | null;
   value: Uint8Array | null;
   headers: { name: string; value: Uint8Array | null }[];
-  /** A schedule is overdue if its next run is more than a minute late, usually because no running instance declares it. */
-  state: "active" | "paused" | "overdue" | "ended";
+  /**
+   * A schedule is overdue if its next run is more than a minute late, usually because no running instance declares it. It is
+   * orphaned if its topic has been deleted.
+   */
+  state: "active" | "paused" | "overdue" | "ended" | "orphaned";
   /** The occurrence of the last job, or the time at which it was triggered. */
   lastRunMs: number | null;
   /** Null if the schedule is paused or has ended. */

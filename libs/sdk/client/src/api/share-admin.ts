@@ -140,6 +140,11 @@ export interface ShareGroupAdmin {
   listJobs(queue: string | Queue, options?: ListJobsOptions): Promise<QueuedJob[]>;
   /** The first unfinished job with this id; undefined if there is none. */
   getJob(queue: string | Queue, jobId: string | number): Promise<QueuedJob | undefined>;
+  /**
+   * Counts the jobs that `cancelJobs` would cancel; "all" are the waiting and the delayed ones. Unlike the figures of
+   * `describeShareGroupOffsets`, the count is exact for any backlog, and waits for a leader that is changing.
+   */
+  countJobs(queue: string | Queue, jobs: { state: "waiting" | "delayed" | "all" }): Promise<number>;
   /** Finishes a waiting or delayed job without running it, and without a dead letter. Other groups still receive its record. */
   cancelJob(queue: string | Queue, job: JobReference): Promise<JobChange>;
   /** Works like `cancelJob`, for any number of jobs. */

@@ -66,6 +66,8 @@ async function listSchedules(cluster: Cluster, of: string | Queue | undefined): 
   const topics = typeof of === "string" ? [of] : of?.topics;
   if (!Array.isArray(topics)) throw invalid("listSchedules: expected a topic, or the result of createQueue");
   const lists = topics.map(async (topic) => {
+    const orphaned = await listOrphaned(cluster, topic);
+    if (orphaned.length > 0) return orphaned;
     const log = await readLog(cluster, topic);
     // A misspelled topic must not look like one without schedules.
     if (log.names.length === 0) await cluster.topicMetadata(topic);
@@ -80,14 +82,23 @@ async function listAll(cluster: Cluster): Promise<ScheduleDescription[]> {
   const schedules: ScheduleDescription[][] = [];
   for (const { name, partitions } of topics) {
     const topic = name.slice(TOPIC_PREFIX.length);
-    if (!name.startsWith(TOPIC_PREFIX) || partitions !== 1 || !names.has(topic)) continue;
+    if (!name.startsWith(TOPIC_PREFIX) || partitions !== 1) continue;
     try {
-      schedules.push(describeAll(await readLog(cluster, topic)));
+      if (names.has(topic)) schedules.push(describeAll(await readLog(cluster, topic)));
+      else schedules.push(await listOrphaned(cluster, topic));
     } catch (error) {
       if (!isClientError(error, KafkaError.TOPIC_AUTHORIZATION_FAILED)) throw error;
     }
   }
   return schedules.flat();
+}
+
+/** Lists the schedules that have outlasted their topic. Their instances keep trying to send jobs until they are removed. */
+async function listOrphaned(cluster: Cluster, topic: string): Promise<ScheduleDescription[]> {
+  const log = new ScheduleLog(cluster, topic);
+  if (!(await log.isOrphaned())) return [];
+  await log.readAll();
+  return describeAll(log).map((schedule) => ({ ...schedule, state: "orphaned" }));
 }
 
 function describeAll(log: ScheduleLog): ScheduleDescription[] {

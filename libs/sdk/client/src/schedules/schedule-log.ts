@@ -72,9 +72,25 @@ export class ScheduleLog {
     return text === undefined ? undefined : decodeSchedule(text, `the record ${name} of ${this.topic}`);
   }
 
-  async exists(): Promise<boolean> {
-    const { topics } = await this.cluster.retry(() => this.cluster.metadata([this.topic]));
-    return topics[0]?.errorCode !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+  exists(): Promise<boolean> {
+    return this.hasTopic(this.topic);
+  }
+
+  /**
+   * Whether the log exists without its queue's topic. Any topic may have a name such as `schedules.trains`, so its first records
+   * must be schedules.
+   */
+  async isOrphaned(): Promise<boolean> {
+    if ((await this.hasTopic(this.queueTopic)) || !(await this.exists())) return false;
+    const at = { topic: this.topic, partition: 0 };
+    const offset = (await listOffsets(this.cluster, [at], "earliest")).get(partitionName(at))!;
+    const { records } = await readRecords(this.cluster, { ...at, offset }, { bytesMax: READ_BYTES });
+    try {
+      for (const { value } of records) if (value !== null) decodeSchedule(String(value), this.topic);
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   /** The topic gets as many replicas as the queue. Rejects if the queue does not exist. */
@@ -119,6 +135,11 @@ export class ScheduleLog {
       const headers = [{ name: CLAIMS_HEADER, value }];
       return { topic: this.topic, partition: 0, key: `${writer}:${index}`, value: null, headers, timestampMs };
     });
+  }
+
+  private async hasTopic(name: string): Promise<boolean> {
+    const { topics } = await this.cluster.retry(() => this.cluster.metadata([name]));
+    return topics[0]?.errorCode !== KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
   private async createIfMissing(): Promise<void> {

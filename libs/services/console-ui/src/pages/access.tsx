@@ -1,9 +1,11 @@
-import { aclOperations, aclResourceTypes, type AclRow, type UserRow } from "@moldau/console-api";
+import { operationsOn } from "@moldau/base";
+import { type AclRow, resourceLabel, type UserRow } from "@moldau/console-api";
+import { useState } from "preact/hooks";
 import { Badge, Heading, Tabs } from "../parts/basics";
 import { Change, Choice, Field, type Fields } from "../parts/forms";
 import { type Column, List } from "../parts/table";
 import { write } from "../state/api";
-import { href } from "../state/route";
+import { href, useRoute } from "../state/route";
 import { visible } from "../text/layout";
 import { count } from "../text/units";
 
@@ -12,11 +14,10 @@ const Password = () => <Field label="Password" name="password" type="password" a
 const userColumns: Column<UserRow>[] = [
   { title: "User", look: "long", cell: ({ user }) => user },
   { title: "Mechanism", look: "long", cell: ({ mechanism }) => mechanism },
-  { title: "Iterations", look: "minor", cell: ({ iterations }) => count(iterations) },
+  { title: "Iterations", cell: ({ iterations }) => count(iterations) },
   {
     title: "Rights",
-    look: "minor",
-    cell: ({ user }) => <a href={href(["access", "acls"], { q: `User:${user}` })}>ACLs</a>,
+    cell: ({ user }) => <a href={href(["access", "acls"], { principal: `User:${user}` })}>ACLs</a>,
   },
   {
     title: "",
@@ -44,13 +45,11 @@ const userColumns: Column<UserRow>[] = [
   },
 ];
 
-function resourceOf({ resourceType, resourceName, patternType }: AclRow) {
-  if (resourceType === "cluster") return "the cluster";
-  if (resourceName === "*" && patternType === "literal") return `every ${resourceType}`;
+function resourceOf(acl: AclRow) {
+  const [words, name] = resourceLabel(acl);
   return (
     <>
-      {patternType === "prefixed" ? `${resourceType}s that begin with` : resourceType}{" "}
-      <code>{visible(resourceName)}</code>
+      {words} {name !== undefined && <code>{visible(name)}</code>}
     </>
   );
 }
@@ -75,7 +74,7 @@ const aclColumns: Column<AclRow>[] = [
     ),
   },
   { title: "Resource", look: "long", cell: resourceOf },
-  { title: "From", look: "minor", cell: ({ host }) => (host === "*" ? <span class="muted">anywhere</span> : host) },
+  { title: "From", cell: ({ host }) => (host === "*" ? <span class="muted">anywhere</span> : host) },
   {
     title: "",
     look: "actions",
@@ -91,31 +90,53 @@ const aclColumns: Column<AclRow>[] = [
 
 function addAcl(field: Fields): Promise<void> {
   return write("add-acl", {
-    principal: field("principal").includes(":") ? field("principal") : `User:${field("principal")}`,
-    host: field("host") || "*",
+    principal: field("principal").trim(),
+    host: field("host").trim() || "*",
     permission: field("permission"),
     operation: field("operation"),
     resourceType: field("resourceType"),
     patternType: field("patternType"),
-    resourceName: field("resourceType") === "cluster" ? "kafka-cluster" : field("resourceName"),
+    resourceName: field("resourceType") === "cluster" ? "kafka-cluster" : field("resourceName").trim(),
   });
 }
 
+/** The fields of a new ACL. They offer only what has an effect on the chosen type of resource. */
+function AclFields() {
+  const [type, setType] = useState<keyof typeof operationsOn>("topic");
+  return (
+    <>
+      <div class="fields">
+        <Field label="Principal" name="principal" placeholder="User:alice" required />
+        <Field label="From address" name="host" placeholder="anywhere" />
+        <Choice label="Permission" name="permission" options={["allow", "deny"]} />
+        <Choice
+          label="Resource"
+          name="resourceType"
+          options={Object.keys(operationsOn)}
+          onChoose={(chosen) => setType(chosen as typeof type)}
+        />
+        <Choice label="Operation" name="operation" options={[...operationsOn[type], "all"]} />
+        <Choice
+          label="Pattern"
+          name="patternType"
+          options={type === "cluster" ? ["literal"] : ["literal", "prefixed"]}
+        />
+      </div>
+      {type !== "cluster" && (
+        <Field label="Name" name="resourceName" placeholder="orders, orders-*, or * for all" required />
+      )}
+    </>
+  );
+}
+
 export function AccessPage({ tab }: { tab: string | undefined }) {
+  const { principal } = useRoute().query;
   return (
     <>
       <Heading title="Users and ACLs" note="SCRAM users and ACLs. Super users need no ACLs.">
         {tab === "acls" ? (
           <Change isMain label="Add ACL" action="Save" submit={addAcl}>
-            <div class="fields">
-              <Field label="Principal" name="principal" placeholder="User:alice" required />
-              <Field label="From address" name="host" placeholder="anywhere" />
-              <Choice label="Permission" name="permission" options={["allow", "deny"]} />
-              <Choice label="Operation" name="operation" options={aclOperations} />
-              <Choice label="Resource" name="resourceType" options={aclResourceTypes} />
-              <Choice label="Pattern" name="patternType" options={["literal", "prefixed"]} />
-            </div>
-            <Field label="Name" name="resourceName" placeholder="orders, or * for all" />
+            <AclFields />
           </Change>
         ) : (
           <Change
@@ -123,7 +144,12 @@ export function AccessPage({ tab }: { tab: string | undefined }) {
             label="Add user"
             action="Save"
             submit={(field) =>
-              write("user", { user: field("user"), mechanism: field("mechanism"), password: field("password") })
+              write("user", {
+                user: field("user").trim(),
+                mechanism: field("mechanism"),
+                password: field("password"),
+                isNew: true,
+              })
             }
           >
             <Field label="Name" name="user" required />
@@ -153,7 +179,15 @@ export function AccessPage({ tab }: { tab: string | undefined }) {
             <List
               name="acls"
               noun="ACLs"
-              params={{}}
+              params={{ principal }}
+              notice={() =>
+                principal && (
+                  <p class="notice">
+                    These are the ACLs of {visible(principal)}. Those of User:* also apply.{" "}
+                    <a href={href(["access", "acls"])}>Show all ACLs</a>
+                  </p>
+                )
+              }
               columns={aclColumns}
               keyOf={(acl) => JSON.stringify(acl)}
               empty="No ACLs yet."

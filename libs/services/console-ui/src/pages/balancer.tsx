@@ -28,7 +28,7 @@ const obstacleColumns: Column<Balancer["obstacles"][number]>[] = [
     title: "State",
     cell: ({ needsOperator }) => (needsOperator ? <Badge tone="bad">blocked</Badge> : <Badge>waiting</Badge>),
   },
-  { title: "Goal", look: "minor", cell: ({ goal }) => goal },
+  { title: "Goal", cell: ({ goal }) => goal },
   { title: "Obstacle", look: "long", cell: ({ text }) => text },
 ];
 
@@ -43,10 +43,10 @@ const brokerColumns: Column<BalancerBrokerRow>[] = [
       </>
     ),
   },
-  { title: "Disk used", look: "minor", cell: ({ diskUsage }) => <Meter share={diskUsage} /> },
+  { title: "Disk used", cell: ({ diskUsage }) => <Meter share={diskUsage} /> },
   { title: "Replicas", look: "number", cell: ({ replicas }) => count(replicas) },
-  { title: "Leaders", look: "number minor", cell: ({ leaders }) => count(leaders) },
-  { title: "Size", look: "number minor", cell: (row) => bytes(row.bytes) },
+  { title: "Leaders", look: "number", cell: ({ leaders }) => count(leaders) },
+  { title: "Size", look: "number", cell: (row) => bytes(row.bytes) },
   { title: "Traffic", look: "number", cell: (row) => byteRate(row.trafficBytesPerSecond) },
 ];
 
@@ -56,11 +56,11 @@ const moveColumns: Column<BalancerMoveRow>[] = [
     cell: ({ topic, partition }) => <a href={href(["topics", topic, "partitions"])}>{`${topic}-${partition}`}</a>,
   },
   { title: "State", cell: ({ state }) => <Badge tone={moveTones[state]}>{state}</Badge> },
-  { title: "Replicas", look: "minor mono", cell: ({ from, to }) => `${from.join()} → ${to.join()}` },
+  { title: "Replicas", look: "mono", cell: ({ from, to }) => `${from.join()} → ${to.join()}` },
   { title: "Reason", look: "long", cell: ({ reason }) => reason },
   {
     title: "Copy",
-    look: "number minor",
+    look: "number",
     cell: (row) => `${row.copiedBytes === undefined ? "" : `${bytes(row.copiedBytes)} of `}${bytes(row.bytes)}`,
   },
 ];

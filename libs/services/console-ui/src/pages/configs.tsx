@@ -11,7 +11,7 @@ import { visible } from "../text/layout";
 
 export function ConfigurationPage() {
   const { broker } = useRoute().query;
-  const brokers = useRead("nodes", { q: "broker", size: 100 }, { refreshes: false });
+  const brokers = useRead("nodes", { role: "broker", size: 100 }, { refreshes: false });
   return (
     <>
       <Heading
@@ -92,9 +92,16 @@ export function Configs({ children, ...resource }: ConfigResource & Parent) {
           <p>The default will apply to {owner} again.</p>
         </Change>
       )}
-      <Change label="Edit" title={`Configure ${owner}`} action="Save" submit={(field) => set(row.key, field("value"))}>
-        <ConfigField of={row} name="value" initial={row.value ?? ""} />
-      </Change>
+      {!row.isReadOnly && (
+        <Change
+          label="Edit"
+          title={`Configure ${owner}`}
+          action="Save"
+          submit={(field) => set(row.key, field("value"))}
+        >
+          <ConfigField of={row} name="value" initial={row.value ?? ""} />
+        </Change>
+      )}
     </>
   );
   const columns: Column<ConfigRow>[] = [
@@ -111,7 +118,6 @@ export function Configs({ children, ...resource }: ConfigResource & Parent) {
     { title: "Value", look: "long", cell: valueOf },
     {
       title: "Source",
-      look: "minor",
       cell: ({ source, isOwn }) =>
         source === "default" ? (
           <span class="muted">default</span>
@@ -119,7 +125,7 @@ export function Configs({ children, ...resource }: ConfigResource & Parent) {
           <Badge tone={isOwn ? "accent" : undefined}>{source}</Badge>
         ),
     },
-    { title: "", look: "actions", cell: (row) => !row.isReadOnly && actions(row) },
+    { title: "", look: "actions", cell: actions },
   ];
   return (
     <List
@@ -135,7 +141,8 @@ export function Configs({ children, ...resource }: ConfigResource & Parent) {
   );
 }
 
-function valueOf({ value, isSecret, ...measure }: ConfigRow) {
+function valueOf({ value, isSecret, isUnknown, ...measure }: ConfigRow) {
+  if (isUnknown) return <Badge tone="warn">unknown key</Badge>;
   if (isSecret || !value) return <span class="muted">{isSecret ? "secret" : "none"}</span>;
   return (
     <>

@@ -5,6 +5,7 @@ import {
   type MemberRow,
   type OffsetRow,
   type Rebalance,
+  stateLabel,
   type Subtopology,
   withPeriod,
 } from "@moldau/console-api";
@@ -33,7 +34,7 @@ function stateToneOf(state: string): "good" | "warn" | undefined {
 function State({ of }: { of: GroupRow }) {
   return (
     <>
-      <Badge tone={stateToneOf(of.state)}>{of.state.replace(/\B[A-Z]/g, " $&").toLowerCase()}</Badge>
+      <Badge tone={stateToneOf(of.state)}>{stateLabel(of.state)}</Badge>
       <TroubleBadge of={of} />
     </>
   );
@@ -91,11 +92,11 @@ export const groupList: ListProps<"groups"> = {
     { title: "State", cell: (row) => <State of={row} /> },
     {
       title: "Topics",
-      look: "long minor",
+      look: "long",
       cell: topicsOf,
     },
-    { title: "Members", look: "number minor", cell: ({ members }) => count(members) },
-    { title: "Lag", look: "number minor", cell: ({ lag }) => count(lag) },
+    { title: "Members", look: "number", cell: ({ members }) => count(members) },
+    { title: "Lag", look: "number", cell: ({ lag }) => count(lag) },
     { title: "Behind by", look: "number", sort: "lag", cell: behindBy },
   ],
 };
@@ -125,9 +126,9 @@ const offsetColumns: Column<OffsetRow>[] = [
       </a>
     ),
   },
-  { title: "Read by", look: "long minor", cell: ({ clientId }) => clientId ?? UNKNOWN },
-  { title: "Committed", look: "number minor", cell: ({ committed }) => count(committed) },
-  { title: "End", look: "number minor", cell: ({ end }) => count(end) },
+  { title: "Read by", look: "long", cell: ({ clientId }) => clientId ?? UNKNOWN },
+  { title: "Committed", look: "number", cell: ({ committed }) => count(committed) },
+  { title: "End", look: "number", cell: ({ end }) => count(end) },
   { title: "Lag", look: "number", cell: ({ lag }) => count(lag) },
   { title: "Behind by", look: "number", cell: behindBy },
 ];
@@ -135,11 +136,11 @@ const offsetColumns: Column<OffsetRow>[] = [
 /** The columns for a share group, whose records are the jobs of a queue. */
 const queueColumns: Column<OffsetRow>[] = [
   offsetColumns[0]!,
-  { title: "Start offset", look: "number minor", cell: ({ committed }) => count(committed) },
+  { title: "Start offset", look: "number", cell: ({ committed }) => count(committed) },
   { title: "Waiting", look: "number", cell: ({ waiting }) => count(waiting) },
   { title: "Running", look: "number", cell: ({ running }) => count(running) },
-  { title: "Delayed", look: "number minor", cell: ({ delayed }) => count(delayed) },
-  { title: "Oldest job", look: "number minor", cell: behindBy },
+  { title: "Delayed", look: "number", cell: ({ delayed }) => count(delayed) },
+  { title: "Oldest job", look: "number", cell: behindBy },
 ];
 
 /** The figures above the tabs: the lag of an ordinary group, or the job counts of a share group. */
@@ -174,7 +175,7 @@ const memberColumns: Column<MemberRow>[] = [
       </>
     ),
   },
-  { title: "Host", look: "mono minor", cell: ({ host }) => host.replace(/^\//, "") },
+  { title: "Host", look: "mono", cell: ({ host }) => host.replace(/^\//, "") },
   {
     title: "Assignment",
     look: "long",
@@ -185,7 +186,7 @@ const memberColumns: Column<MemberRow>[] = [
       </>
     ),
   },
-  { title: "Partitions", look: "number minor", cell: ({ partitions }) => count(partitions) },
+  { title: "Partitions", look: "number", cell: ({ partitions }) => count(partitions) },
 ];
 
 const topicLinks = (names: string[]) =>
@@ -200,8 +201,8 @@ const topicLinks = (names: string[]) =>
 const topologyColumns: Column<Subtopology>[] = [
   { title: "Subtopology", look: "long", cell: ({ id }) => id },
   { title: "Reads", look: "long", cell: ({ inputs }) => topicLinks(inputs) },
-  { title: "Repartitions to", look: "long minor", cell: ({ repartitionSinks }) => topicLinks(repartitionSinks) },
-  { title: "Changelogs", look: "long minor", cell: ({ changelogs }) => topicLinks(changelogs) },
+  { title: "Repartitions to", look: "long", cell: ({ repartitionSinks }) => topicLinks(repartitionSinks) },
+  { title: "Changelogs", look: "long", cell: ({ changelogs }) => topicLinks(changelogs) },
 ];
 
 export function GroupPage({ group, tab }: { group: string; tab: string | undefined }) {

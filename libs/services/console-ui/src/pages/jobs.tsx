@@ -7,6 +7,7 @@ import { useSettled } from "../state/hooks";
 import { href, setQuery, useRoute } from "../state/route";
 import { visible } from "../text/layout";
 import { count, time, UNKNOWN } from "../text/units";
+import { ChangeAllJobs } from "./all-jobs";
 
 const STATES = ["waiting", "delayed", "running"] as const;
 
@@ -31,23 +32,6 @@ function Actions({ group, job }: { group: string; job: JobRow }) {
   );
 }
 
-function ActionsForAll({ group, state }: { group: string; state: "waiting" | "delayed" }) {
-  const change = (action: "cancel" | "run") => () => write("all-jobs", { group, action, state });
-  const scope = `This applies to all ${state} jobs of the group, also to those that are not listed or not in the filter.`;
-  return (
-    <>
-      {state === "delayed" && (
-        <Change label="Run all now" title="Run all delayed jobs now" submit={change("run")}>
-          <p>The delays and retry backoffs end. {scope}</p>
-        </Change>
-      )}
-      <Change isDangerous label="Cancel all" title={`Cancel all ${state} jobs`} submit={change("cancel")}>
-        <p>The jobs will not run, and get no dead letters. {scope} It cannot be undone.</p>
-      </Change>
-    </>
-  );
-}
-
 const columnsOf = (group: string): Column<JobRow>[] => [
   {
     title: "Job",
@@ -62,15 +46,15 @@ const columnsOf = (group: string): Column<JobRow>[] => [
     ),
   },
   { title: "State", cell: ({ state }) => <Badge tone={state === "running" ? "good" : undefined}>{state}</Badge> },
-  { title: "Attempts", look: "number minor", cell: ({ deliveryCount }) => count(deliveryCount) },
-  { title: "Sent", look: "number minor", cell: ({ timestampMs }) => time(timestampMs).slice(0, 19) },
-  { title: "Due", look: "number minor", cell: ({ dueMs }) => (dueMs === null ? UNKNOWN : time(dueMs).slice(0, 19)) },
+  { title: "Attempts", look: "number", cell: ({ deliveryCount }) => count(deliveryCount) },
+  { title: "Sent", look: "number", cell: ({ timestampMs }) => time(timestampMs).slice(0, 19) },
+  { title: "Due", look: "number", cell: ({ dueMs }) => (dueMs === null ? UNKNOWN : time(dueMs).slice(0, 19)) },
   { title: "", look: "actions", cell: (job) => <Actions group={group} job={job} /> },
 ];
 
 /** The unfinished jobs of a queue, that is, the records of a share group. The filters are in the URL. */
 export function Jobs({ group }: { group: string }) {
-  const { state: chosen, id: jobId } = useRoute().query;
+  const { state: chosen, id: jobId, q } = useRoute().query;
   const state = STATES.find((each) => each === chosen);
   const isPending = state === "waiting" || state === "delayed";
   const settledId = useSettled(jobId ?? "") || undefined;
@@ -102,7 +86,8 @@ export function Jobs({ group }: { group: string }) {
         value={jobId ?? ""}
         onInput={({ currentTarget }) => setQuery({ id: currentTarget.value || undefined, page: undefined })}
       />
-      {isPending && !jobId && <ActionsForAll group={group} state={state} />}
+      {state === "delayed" && <ChangeAllJobs action="run" filter={{ group, state, jobId, q }} />}
+      {isPending && <ChangeAllJobs action="cancel" filter={{ group, state, jobId, q }} />}
     </List>
   );
 }

@@ -1,5 +1,6 @@
 import {
   type Mirror,
+  mirroredGroupMeanings,
   type MirroredGroupRow,
   type MirroredTopicRow,
   type MirrorFailureRow,
@@ -21,12 +22,6 @@ const phases: Record<MirrorRow["phase"], { tone: Tone | undefined; meaning: stri
   draining: { tone: "warn", meaning: "A promotion holds writes until the source's last records are copied." },
   promoted: { tone: undefined, meaning: "This cluster owns the topics." },
   "failed-over": { tone: undefined, meaning: "This cluster owns the topics." },
-};
-const groupStates: Record<MirroredGroupRow["state"], string> = {
-  following: "It belongs to the source, and its offsets are copied.",
-  moving: "Its final offsets are being copied.",
-  moved: "It runs in this cluster.",
-  local: "This cluster has a group of its own with this id, which is left alone.",
 };
 const noteTones: Record<MirrorNoteRow["level"], Tone | undefined> = {
   problem: "bad",
@@ -65,7 +60,7 @@ function Progress({ copiedShare, hasCaughtUp }: MirroredTopicRow) {
 
 const lagColumns: Column<MirrorLag>[] = [
   { title: "Lag", look: "number", cell: ({ lagSeconds }) => seconds(lagSeconds) },
-  { title: "Lag in records", look: "number minor", cell: ({ lagRecords }) => count(lagRecords) },
+  { title: "Lag in records", look: "number", cell: ({ lagRecords }) => count(lagRecords) },
 ];
 
 const mirrorColumns: Column<MirrorRow>[] = [
@@ -78,9 +73,9 @@ const mirrorColumns: Column<MirrorRow>[] = [
       </>
     ),
   },
-  { title: "Source", look: "long mono minor", cell: ({ bootstrap }) => bootstrap.join(", ") },
-  { title: "Topics", look: "number minor", cell: ({ topics }) => count(topics) },
-  { title: "Rate", look: "number minor", cell: (row) => byteRate(row.hasEnded ? null : row.bytesPerSecond) },
+  { title: "Source", look: "long mono", cell: ({ bootstrap }) => bootstrap.join(", ") },
+  { title: "Topics", look: "number", cell: ({ topics }) => count(topics) },
+  { title: "Rate", look: "number", cell: (row) => byteRate(row.hasEnded ? null : row.bytesPerSecond) },
   ...lagColumns,
 ];
 
@@ -94,8 +89,8 @@ const topicColumns: Column<MirroredTopicRow>[] = [
       </>
     ),
   },
-  { title: "Copied", look: "minor", cell: (row) => <Progress {...row} /> },
-  { title: "Partitions", look: "number minor", cell: ({ partitions }) => count(partitions) },
+  { title: "Copied", cell: (row) => <Progress {...row} /> },
+  { title: "Partitions", look: "number", cell: ({ partitions }) => count(partitions) },
   ...lagColumns,
 ];
 
@@ -116,12 +111,12 @@ const failureColumns: Column<MirrorFailureRow>[] = [
 const groupColumns: Column<MirroredGroupRow>[] = [
   { title: "Group", look: "long", cell: ({ groupId }) => <Link to={["groups", groupId]} /> },
   { title: "State", cell: ({ state }) => <Badge tone={state === "moved" ? "good" : undefined}>{state}</Badge> },
-  { title: "Meaning", look: "long minor", cell: ({ state }) => groupStates[state] },
+  { title: "Meaning", look: "long", cell: ({ state }) => mirroredGroupMeanings[state] },
 ];
 
 const noteColumns: Column<MirrorNoteRow>[] = [
   { title: "Level", cell: ({ level }) => <Badge tone={noteTones[level]}>{level}</Badge> },
-  { title: "About", look: "minor", cell: ({ kind }) => kind },
+  { title: "About", cell: ({ kind }) => kind },
   { title: "Note", look: "long", cell: ({ message }) => message },
 ];
 

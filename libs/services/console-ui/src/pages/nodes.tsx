@@ -1,4 +1,4 @@
-import type { NodeRow, ServiceRow } from "@moldau/console-api";
+import { type NodeRow, rolesLabel, type ServiceRow } from "@moldau/console-api";
 import { GENERATED_NODE_IDS } from "@moldau/base";
 import { Badge, Heading, Meter, type Tone } from "../parts/basics";
 import { LoadCharts } from "../parts/load-charts";
@@ -15,10 +15,6 @@ const FREE_SHARE_MIN = 0.15;
 
 const tones: Record<NodeRow["state"], Tone> = { up: "good", stopping: "warn", silent: "warn", fenced: "bad" };
 const serviceTones: Record<ServiceRow["state"], Tone> = { up: "good", stopped: "warn", silent: "bad", failed: "bad" };
-
-function rolesOf({ roles, isActiveController }: NodeRow): string {
-  return roles.map((role) => (role === "controller" && isActiveController ? "active controller" : role)).join(", ");
-}
 
 /**
  * Shows a node's free disk space in bytes. A percentage would differ from the balancer's, which omits the blocks that the
@@ -57,16 +53,16 @@ export const nodeList: ListProps<"nodes"> = {
       look: "long",
       cell: (node) => (
         <>
-          {rolesOf(node)} {node.rack && <Badge>{node.rack}</Badge>} {node.pool && <Badge>pool {node.pool}</Badge>}
+          {rolesLabel(node)} {node.rack && <Badge>{node.rack}</Badge>} {node.pool && <Badge>pool {node.pool}</Badge>}
         </>
       ),
     },
-    { title: "Address for clients", look: "minor mono", cell: ({ listeners }) => listeners[0]?.address ?? UNKNOWN },
+    { title: "Address for clients", look: "mono", cell: ({ listeners }) => listeners[0]?.address ?? UNKNOWN },
     { title: "Event loop", cell: ({ process }) => <Meter share={process?.busy} /> },
-    { title: "Disk free", look: "number minor", cell: (node) => <Disk {...node} /> },
-    { title: "Memory", look: "number minor", cell: ({ process }) => bytes(process?.memoryBytes) },
-    { title: "Up for", look: "number minor", cell: ({ process }) => seconds(process?.uptimeSeconds) },
-    { title: "Version", look: "number minor", cell: ({ process }) => process?.version ?? UNKNOWN },
+    { title: "Disk free", look: "number", cell: (node) => <Disk {...node} /> },
+    { title: "Memory", look: "number", cell: ({ process }) => bytes(process?.memoryBytes) },
+    { title: "Up for", look: "number", cell: ({ process }) => seconds(process?.uptimeSeconds) },
+    { title: "Version", look: "number", cell: ({ process }) => process?.version ?? UNKNOWN },
   ],
 };
 
@@ -82,7 +78,7 @@ export function NodesPage() {
 }
 
 function Gateways() {
-  const rows = useRead("nodes", { q: "gateway", size: 100 }).data?.rows ?? [];
+  const rows = useRead("nodes", { role: "gateway", size: 100 }).data?.rows ?? [];
   if (rows.length === 0) return null;
   return (
     <section class="card" aria-label="Gateways">
@@ -94,7 +90,7 @@ function Gateways() {
         keyOf={({ nodeId }) => nodeId}
         columns={[
           nodeList.columns[0]!,
-          { title: "Pool", look: "minor", cell: ({ pool }) => pool ?? "(default)" },
+          { title: "Pool", cell: ({ pool }) => pool ?? "(default)" },
           { title: "Connections", look: "number", cell: ({ clients }) => count(clients?.connections) },
           { title: "In", look: "number", cell: ({ clients }) => byteRate(clients?.bytesIn) },
           { title: "Out", look: "number", cell: ({ clients }) => byteRate(clients?.bytesOut) },
@@ -128,12 +124,12 @@ function Services() {
 
 function noteOf(node: NodeRow): string {
   const listeners = node.listeners.map(({ name, address }) => `${name}://${address}`);
-  return [rolesOf(node), ...(node.name === undefined ? [] : [`node ${node.nodeId}`]), ...listeners].join(" · ");
+  return [rolesLabel(node), ...(node.name === undefined ? [] : [`node ${node.nodeId}`]), ...listeners].join(" · ");
 }
 
 export function NodePage({ id }: { id: string }) {
-  const { data } = useRead("nodes", { q: id, size: 100 });
-  const node = data?.rows.find(({ nodeId }) => String(nodeId) === id);
+  const { data } = useRead("nodes", { node: id });
+  const node = data?.rows[0];
   if (data !== undefined && node === undefined)
     return <Heading above="Nodes" title={`Node ${id}`} note="The cluster has no such node." />;
   return (

@@ -6,7 +6,7 @@ import { bytes, count, perSecond, plural, seconds } from "../text/units";
 const columns: Column<StoreRequests>[] = [
   { title: "Request", cell: ({ operation }) => operation },
   { title: "Rate", look: "number", cell: (row) => perSecond(row.perSecond) },
-  { title: "Since the brokers started", look: "number minor", cell: ({ total }) => count(total) },
+  { title: "Since the brokers started", look: "number", cell: ({ total }) => count(total) },
   {
     title: "Failed",
     look: "number",

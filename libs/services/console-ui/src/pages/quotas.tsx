@@ -1,92 +1,47 @@
-import { parseQuantity, printQuantity, type QuotaRow } from "@moldau/console-api";
+import { entityLabel, entityParts, printQuota, quotaKinds, type QuotaRow } from "@moldau/console-api";
 import { Heading } from "../parts/basics";
 import { Change, Choice, Field, type Fields } from "../parts/forms";
 import { type Column, List } from "../parts/table";
-import { ApiError, write } from "../state/api";
+import { write } from "../state/api";
 import { href } from "../state/route";
-import { count } from "../text/units";
-
-const BYTES = { unit: "bytes", unlimited: null } as const;
-
-function exactRate(value: number): string {
-  return `${printQuantity(String(value), BYTES) ?? `${value} B`}/s`;
-}
-
-/** Saves a limit, which may be typed as the table shows it, such as "5 MB/s" or "20 %". */
-async function save(quota: Omit<QuotaRow, "value">, typed: string): Promise<void> {
-  const text = typed.trim().replace(/\s*(\/s|%)$/, "");
-  const isPlain = !quota.key.endsWith("byte_rate") || Number.isFinite(Number(text));
-  const parsed = isPlain ? { value: text } : parseQuantity(text, BYTES);
-  if ("problem" in parsed) throw new ApiError(400, parsed.problem);
-  const value = Number(parsed.value);
-  if (text === "" || !Number.isFinite(value)) throw new ApiError(400, `the limit "${typed}" is not a number`);
-  await write("quota", { ...quota, value });
-}
-
-const kinds: Record<string, { title: string; unit: string; format(value: number): string }> = {
-  producer_byte_rate: { title: "Produce", unit: "bytes per second", format: exactRate },
-  consumer_byte_rate: { title: "Fetch", unit: "bytes per second", format: exactRate },
-  request_percentage: { title: "Request time", unit: "% of a thread", format: (value) => `${value} %` },
-  controller_mutation_rate: {
-    title: "Partitions created or deleted",
-    unit: "per second",
-    format: (value) => `${value}/s`,
-  },
-  connection_creation_rate: { title: "New connections", unit: "per second", format: (value) => `${value}/s` },
-};
-/** The parts of a quota entity, each with its noun. A part is undefined if the quota does not name it, and null for the default. */
-const parts = [
-  ["user", "user"],
-  ["clientId", "client"],
-  ["ip", "address"],
-] as const;
-
-function nameOf({ entity, tenant }: QuotaRow): string {
-  if (tenant !== undefined) return `tenant ${tenant}, all users together`;
-  return parts
-    .flatMap(([part, noun]) => {
-      if (entity[part] === undefined) return [];
-      return entity[part] === null ? `each ${noun}, by default` : `${noun} ${entity[part]}`;
-    })
-    .join(" with ");
-}
 
 function entityOf(field: Fields): QuotaRow["entity"] {
-  return Object.fromEntries(parts.map(([part]) => [part, field(part) === "*" ? null : field(part) || undefined]));
+  const nameIn = (typed: string) => (typed === "*" ? null : typed || undefined);
+  return Object.fromEntries(entityParts.map(([part]) => [part, nameIn(field(part).trim())]));
 }
 
 const columns: Column<QuotaRow>[] = [
-  { title: "Applies to", look: "long", cell: nameOf },
+  { title: "Applies to", look: "long", cell: entityLabel },
   {
     title: "Quota",
     look: "long",
     cell: ({ key }) => (
       <>
-        {kinds[key]?.title}
+        {quotaKinds[key]?.title}
         <small class="minor">{key}</small>
       </>
     ),
   },
-  { title: "Limit", look: "number", cell: ({ key, value }) => (kinds[key]?.format ?? count)(value) },
+  { title: "Limit", look: "number", cell: printQuota },
   {
     title: "",
     look: "actions",
     cell: (row) =>
       row.tenant !== undefined ? (
-        <a href={href(["tenants"], { q: row.tenant })}>Limits</a>
+        <a href={href(["tenants"], { tenant: row.tenant })}>Limits</a>
       ) : (
         <>
           <Change
             label="Edit"
-            title={`Quota of ${nameOf(row)}`}
+            title={`Quota of ${entityLabel(row)}`}
             action="Save"
-            submit={(field) => save(row, field("value"))}
+            submit={(field) => write("quota", { ...row, value: field("value") })}
           >
             <Field
               label={row.key}
-              hint={kinds[row.key]?.unit}
+              hint={quotaKinds[row.key]?.unit}
               name="value"
-              defaultValue={(kinds[row.key]?.format ?? String)(row.value)}
+              defaultValue={printQuota(row)}
               required
             />
           </Change>
@@ -97,7 +52,7 @@ const columns: Column<QuotaRow>[] = [
             submit={() => write("quota", { ...row, value: null })}
           >
             <p>
-              <code>{row.key}</code> of {nameOf(row)} will be removed.
+              <code>{row.key}</code> of {entityLabel(row)} will be removed.
             </p>
           </Change>
         </>
@@ -113,7 +68,9 @@ export function QuotasPage() {
           isMain
           label="Add quota"
           action="Save"
-          submit={(field) => save({ entity: entityOf(field), key: field("key") }, field("value"))}
+          submit={(field) =>
+            write("quota", { entity: entityOf(field), key: field("key"), value: field("value"), isNew: true })
+          }
         >
           <p class="muted">
             For a user, a client id or both; for new connections, an address. <code>*</code> sets the default.
@@ -126,7 +83,7 @@ export function QuotasPage() {
           <Choice
             label="Quota"
             name="key"
-            options={Object.entries(kinds).map(([key, { title, unit }]) => [key, `${title}, ${unit}`] as const)}
+            options={Object.entries(quotaKinds).map(([key, { title, unit }]) => [key, `${title}, ${unit}`] as const)}
           />
           <Field label="Limit" name="value" hint="A number, or a rate like 5 MB/s." required />
         </Change>

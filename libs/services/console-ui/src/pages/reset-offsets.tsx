@@ -1,4 +1,4 @@
-import type { Group, ResetQuery, ResetRow } from "@moldau/console-api";
+import type { Group, ResetPreview, ResetQuery, ResetRow } from "@moldau/console-api";
 import { useContext, useRef, useState } from "preact/hooks";
 import { Badge } from "../parts/basics";
 import { Choice, closeDialog, Dialog, Field, type Fields, Form, READ_ONLY } from "../parts/forms";
@@ -53,11 +53,11 @@ export function ResetOffsets({ group }: { group: Group }) {
 
 function Target({ group }: { group: Group }) {
   const [to, setTo] = useState<ResetQuery["to"]>("earliest");
-  const [rows, setRows] = useState<ResetRow[] | undefined>(undefined);
+  const [plan, setPlan] = useState<ResetPreview | undefined>(undefined);
   // Counts the edits of the form, so that a preview that was requested for earlier values is ignored.
   const edits = useRef(0);
   const discard = () => {
-    setRows(undefined);
+    setPlan(undefined);
     return ++edits.current;
   };
   const preview = async (field: Fields) => {
@@ -65,7 +65,7 @@ function Target({ group }: { group: Group }) {
     const value = to === "time" ? new Date(field("value")).getTime() : Number(field("value"));
     const partition = field("partition") === "" ? undefined : Number(field("partition"));
     const planned = await read("reset-preview", { group: group.id, topic: field("topic"), partition, to, value });
-    if (edit === edits.current) setRows(planned);
+    if (edit === edits.current) setPlan(planned);
   };
   return (
     <>
@@ -79,16 +79,15 @@ function Target({ group }: { group: Group }) {
           {to === "shift" && <Field label="Records" name="value" type="number" placeholder="-100 goes back" required />}
         </div>
       </Form>
-      {rows && <Preview group={group} rows={rows} isShift={to === "shift"} />}
+      {plan && <Preview group={group} plan={plan} />}
     </>
   );
 }
 
-function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isShift: boolean }) {
+function Preview({ group, plan }: { group: Group; plan: ResetPreview }) {
   const allowsWrites = useContext(AllowsWrites);
   const [page, setPage] = useState(1);
-  const repeated = rows.reduce((total, row) => total + Math.max(0, -changeOf(row)), 0);
-  const skipped = rows.reduce((total, row) => total + Math.max(0, changeOf(row)), 0);
+  const rows = plan.offsets;
   let obstacle: string | undefined;
   if (!allowsWrites) obstacle = READ_ONLY;
   else if (group.members)
@@ -100,8 +99,7 @@ function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isS
         <Pager of={{ page, size: PAGE_SIZE, total: rows.length }} go={setPage} />
       </div>
       <p role="status">
-        The group would read <strong>{plural(repeated, "record")}</strong> again and skip{" "}
-        <strong>{skipped === 0 ? "none" : count(skipped)}</strong>.
+        <strong>{plan.summary}</strong>
       </p>
       {obstacle ? (
         <p class="notice">{obstacle}</p>
@@ -109,7 +107,7 @@ function Preview({ group, rows, isShift }: { group: Group; rows: ResetRow[]; isS
         <Form
           isDangerous
           action={`Reset ${plural(rows.length, "offset")}`}
-          submit={() => write("reset", { group: group.id, offsets: rows, isShift }).then(closeDialog)}
+          submit={() => write("reset", { group: group.id, ...plan }).then(closeDialog)}
         />
       )}
     </>

@@ -1,4 +1,4 @@
-import type { ScheduleRow } from "@moldau/console-api";
+import { type ScheduleRow, scheduleTopicLabel } from "@moldau/console-api";
 import { Badge, Heading } from "../parts/basics";
 import { Change } from "../parts/forms";
 import { type Column, List } from "../parts/table";
@@ -7,7 +7,7 @@ import { href } from "../state/route";
 import { visible } from "../text/layout";
 import { time, UNKNOWN } from "../text/units";
 
-const TONES = { active: "good", overdue: "bad", paused: undefined, ended: undefined } as const;
+const TONES = { active: "good", overdue: "bad", paused: undefined, ended: undefined, orphaned: "bad" } as const;
 
 const timeOf = (timeMs: number | null) => (timeMs === null ? UNKNOWN : time(timeMs).slice(0, 19));
 
@@ -16,17 +16,21 @@ function Actions({ topic, name, state }: ScheduleRow) {
     write("schedule", { topic, name, action });
   return (
     <>
-      <Change label="Run now" title={`Run ${name} now`} submit={change("trigger")}>
-        <p>An additional job is sent to {topic}. The next occurrence still gets its job.</p>
-      </Change>
-      {state === "paused" ? (
-        <Change label="Resume" title={`Resume ${name}`} submit={change("resume")}>
-          <p>The schedule continues with its next occurrence. Those of the pause get no job.</p>
-        </Change>
-      ) : (
-        <Change label="Pause" title={`Pause ${name}`} submit={change("pause")}>
-          <p>No instance sends its jobs until you resume it, not even after a restart.</p>
-        </Change>
+      {state !== "orphaned" && (
+        <>
+          <Change label="Run now" title={`Run ${name} now`} submit={change("trigger")}>
+            <p>An additional job is sent to {topic}. The next occurrence still gets its job.</p>
+          </Change>
+          {state === "paused" ? (
+            <Change label="Resume" title={`Resume ${name}`} submit={change("resume")}>
+              <p>The schedule continues with its next occurrence. Those of the pause get no job.</p>
+            </Change>
+          ) : (
+            <Change label="Pause" title={`Pause ${name}`} submit={change("pause")}>
+              <p>No instance sends its jobs until you resume it, not even after a restart.</p>
+            </Change>
+          )}
+        </>
       )}
       <Change isDangerous label="Remove" title={`Remove ${name}`} submit={change("remove")}>
         <p>
@@ -48,10 +52,15 @@ const columns: Column<ScheduleRow>[] = [
       </>
     ),
   },
-  { title: "Topic", look: "long", cell: ({ topic }) => <a href={href(["topics", topic])}>{topic}</a> },
+  {
+    title: "Topic",
+    look: "long",
+    cell: (row) =>
+      row.state === "orphaned" ? scheduleTopicLabel(row) : <a href={href(["topics", row.topic])}>{row.topic}</a>,
+  },
   { title: "State", cell: ({ state }) => <Badge tone={TONES[state]}>{state}</Badge> },
-  { title: "Last run", look: "number minor", cell: ({ lastRunMs }) => timeOf(lastRunMs) },
-  { title: "Next run", look: "number minor", cell: ({ nextRunMs }) => timeOf(nextRunMs) },
+  { title: "Last run", look: "number", cell: ({ lastRunMs }) => timeOf(lastRunMs) },
+  { title: "Next run", look: "number", cell: ({ nextRunMs }) => timeOf(nextRunMs) },
   { title: "", look: "actions", cell: (schedule) => <Actions {...schedule} /> },
 ];
 

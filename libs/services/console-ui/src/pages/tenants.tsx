@@ -1,29 +1,24 @@
-import { printQuantity, type TenantLimitRow, type TopicOfferRow } from "@moldau/console-api";
+import { excessOf, limitTitles, printQuantity, type TenantLimitRow, type TopicOfferRow } from "@moldau/console-api";
 import { Badge, Heading, Tabs } from "../parts/basics";
 import { type Column, List } from "../parts/table";
+import { href, useRoute } from "../state/route";
+import { visible } from "../text/layout";
 import { bytes, count, percent, UNKNOWN } from "../text/units";
 
 const exactBytes = (value: number) => printQuantity(String(value), { unit: "bytes", unlimited: null }) ?? `${value} B`;
 const exactRate = (value: number) => `${exactBytes(value)}/s`;
 
-const kinds: Record<string, { title: string; format?(value: number): string }> = {
-  partitions: { title: "Partitions" },
-  connections: { title: "Connections" },
-  storedBytes: { title: "Stored bytes", format: exactBytes },
-  groups: { title: "Groups" },
-  transactionalIds: { title: "Transactional ids" },
-  users: { title: "Users" },
-  acls: { title: "ACLs" },
-  produceRate: { title: "Produce rate", format: exactRate },
-  consumeRate: { title: "Fetch rate", format: exactRate },
-  requestPercentage: { title: "Request time", format: (value) => `${value} %` },
-  mutationRate: { title: "Partitions created or deleted", format: (value) => `${value}/s` },
+const formats: Partial<Record<string, (value: number) => string>> = {
+  storedBytes: exactBytes,
+  produceRate: exactRate,
+  consumeRate: exactRate,
+  requestPercentage: (value) => `${value} %`,
+  mutationRate: (value) => `${value}/s`,
 };
 
-/** Use can exceed a limit, because lowering a limit removes nothing. */
-function Excess({ used, max }: TenantLimitRow) {
-  if (used === null || max === null || used < max) return null;
-  return used > max ? <Badge tone="bad">exceeded</Badge> : <Badge tone="warn">reached</Badge>;
+function Excess(row: TenantLimitRow) {
+  const excess = excessOf(row);
+  return excess ? <Badge tone={excess === "exceeded" ? "bad" : "warn"}>{excess}</Badge> : null;
 }
 
 const columns: Column<TenantLimitRow>[] = [
@@ -33,7 +28,7 @@ const columns: Column<TenantLimitRow>[] = [
     look: "long",
     cell: (row) => (
       <>
-        {kinds[row.limit]?.title} <Excess {...row} />
+        {limitTitles[row.limit]} <Excess {...row} />
         <small class="minor">{row.option}</small>
       </>
     ),
@@ -42,7 +37,7 @@ const columns: Column<TenantLimitRow>[] = [
   {
     title: "Maximum",
     look: "number",
-    cell: ({ limit, max }) => (max === null ? "unlimited" : (kinds[limit]?.format ?? count)(max)),
+    cell: ({ limit, max }) => (max === null ? "unlimited" : (formats[limit] ?? count)(max)),
   },
   { title: "Share", look: "number", cell: ({ used, max }) => (used !== null && max ? percent(used / max) : UNKNOWN) },
 ];
@@ -55,6 +50,7 @@ const offerColumns: Column<TopicOfferRow>[] = [
 ];
 
 export function TenantsPage({ tab }: { tab: string | undefined }) {
+  const only = useRoute().query.tenant;
   return (
     <>
       <Heading title="Tenants" note="Change limits with moldau tenant alter, and offered topics with moldau offer." />
@@ -65,7 +61,14 @@ export function TenantsPage({ tab }: { tab: string | undefined }) {
           Limits: (
             <List
               name="tenants"
-              params={{}}
+              params={{ tenant: only }}
+              notice={() =>
+                only && (
+                  <p class="notice">
+                    These are the limits of {visible(only)}. <a href={href(["tenants"])}>Show all tenants</a>
+                  </p>
+                )
+              }
               columns={columns}
               keyOf={({ tenant, limit }) => `${tenant} ${limit}`}
               empty="No tenants: all users share the cluster's names and resources."

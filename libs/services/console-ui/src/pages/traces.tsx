@@ -19,10 +19,10 @@ const columns: Column<TraceRow>[] = [
       </>
     ),
   },
-  { title: "Client", look: "long minor", cell: ({ clientId }) => visible(clientId) || UNKNOWN },
+  { title: "Client", look: "long", cell: ({ clientId }) => visible(clientId) || UNKNOWN },
   { title: "Passes through", look: "long", cell: (row) => <Subjects {...row} /> },
-  { title: "Slowest part", look: "minor", cell: ({ slowest }) => visible(slowest) },
-  { title: "Began", look: "minor muted", cell: ({ startMs }) => time(startMs).slice(0, 19) },
+  { title: "Slowest part", cell: ({ slowest }) => visible(slowest) },
+  { title: "Began", look: "muted", cell: ({ startMs }) => time(startMs).slice(0, 19) },
   { title: "Took", look: "number", cell: ({ workMs }) => millis(workMs) },
 ];
 

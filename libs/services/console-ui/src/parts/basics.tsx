@@ -1,4 +1,4 @@
-import { withPeriod } from "@moldau/console-api";
+import { stateLabel, withPeriod } from "@moldau/console-api";
 import type { ComponentChildren } from "preact";
 import { useEffect } from "preact/hooks";
 import type { ApiError } from "../state/api";
@@ -42,7 +42,7 @@ const stateTones: Partial<Record<string, Tone>> = {
 /** The state of a query, a connector, a task or a captured table. */
 export function RunState({ of }: { of: string }) {
   const isIdle = of === "PAUSED" || of === "STOPPED";
-  return <Badge tone={stateTones[of] ?? (isIdle ? undefined : "warn")}>{of.toLowerCase().replace("_", " ")}</Badge>;
+  return <Badge tone={stateTones[of] ?? (isIdle ? undefined : "warn")}>{stateLabel(of)}</Badge>;
 }
 
 export function Link({ to }: { to: [section: string, name: string | number] }) {

@@ -9,7 +9,7 @@ import { Await, type Parent } from "./basics";
 export interface Column<Row> {
   title: string;
   cell(row: Row): ComponentChildren;
-  /** CSS classes: `number` is right-aligned, `minor` is hidden on narrow screens, and `long` may wrap anywhere. */
+  /** CSS classes: `number` is right-aligned, and `long` may wrap anywhere. */
   look?: string;
   /** The server's name for the order by this column. */
   sort?: string;
@@ -32,11 +32,15 @@ export function Table<Row>({ columns, rows, keyOf, sort }: TableProps<Row> & { r
   );
   const cell = (row: Row, column: Column<Row>) => {
     const content = column.cell(row);
-    return <td class={column.look}>{typeof content === "string" ? visible(content) : content}</td>;
+    return (
+      <td class={column.look} data-title={column.title}>
+        {typeof content === "string" ? visible(content) : content}
+      </td>
+    );
   };
   return (
     <div class="scroll">
-      <table>
+      <table class="rows">
         <thead>
           <tr>{columns.map(head)}</tr>
         </thead>
@@ -52,9 +56,9 @@ export function Table<Row>({ columns, rows, keyOf, sort }: TableProps<Row> & { r
   );
 }
 
-/** A row acts as the link in its first cell, unless the user selects text. */
+/** A row acts as the link in its first cell, unless the user selects text. The dialog of an action is inside its row. */
 function followLink({ target, currentTarget }: MouseEvent): void {
-  if ((target as Element).closest("a, button") !== null || getSelection()?.type === "Range") return;
+  if ((target as Element).closest("a, button, dialog") !== null || getSelection()?.type === "Range") return;
   (currentTarget as Element).querySelector<HTMLElement>("td:first-child a")?.click();
 }
 

@@ -57,6 +57,23 @@ export function useRead<Name extends keyof Reads>(
   return { ...state, isBusy: state.key !== key };
 }
 
+/** Loads once, for a preview that must not change while the user confirms it. */
+export function usePreview<Name extends keyof Reads>(
+  name: Name,
+  params: Reads[Name]["request"],
+): Loaded<Reads[Name]["response"]> {
+  const [loaded, setLoaded] = useState<Loaded<Reads[Name]["response"]>>({ isBusy: true });
+  useEffect(() => {
+    const ending = new AbortController();
+    read(name, params, ending.signal).then(
+      (data) => setLoaded({ data, isBusy: false }),
+      (error: ApiError) => setLoaded({ error, isBusy: false }),
+    );
+    return () => ending.abort();
+  }, []);
+  return loaded;
+}
+
 export function useEvent<E extends Event>(target: EventTarget, type: string, listener: (event: E) => void): void {
   useLayoutEffect(() => {
     target.addEventListener(type, listener as EventListener);

@@ -3,6 +3,7 @@ import { connectorPath } from "@moldau/http-client";
 import { validateInput } from "@moldau/services-kit";
 import { Type } from "@moldau/validation";
 import { type Readers, sortedPageOf } from "../pages/page";
+import { textsOf } from "../pages/row-texts";
 import { troublesOf } from "../pipeline/stages";
 import { ServiceError } from "../service-client";
 import { connectorErrorOf, type Figures, type Overview, segment, type Status, type StatusEntry } from "./worker-api";
@@ -18,7 +19,7 @@ export const connectorReads: Readers<"connectors" | "connector"> = {
     );
     const troubles = await troublesOf(ctx, "connector");
     const rows = Object.values(all).map((each) => ({ ...rowOf(each), trouble: troubles.get(each.status.name) }));
-    return sortedPageOf(input, rows, (row) => `${row.name} ${row.className} ${row.state}`);
+    return sortedPageOf(input, rows, textsOf.connectors);
   },
 
   async connector(input, ctx) {

@@ -3,6 +3,7 @@ import { type BalancerMove, obstacleText } from "@moldau/extensions";
 import type { BalancerMoveRow } from "@moldau/console-api";
 import type { UserContext } from "../access/user-context";
 import { pageOf, type Readers } from "./page";
+import { textsOf } from "./row-texts";
 
 /** Only Apache Kafka lacks this call, and the console runs in a node of Moldau. */
 const statusOf = ({ cache, admin }: UserContext) =>
@@ -32,6 +33,6 @@ export const balancerReads: Readers<"balancer" | "balancer-moves"> = {
           : row("cancelled", { ...move, reason: `${move.reason}; ${outcome}` }),
       ),
     ];
-    return pageOf(input, rows, (each) => `${each.topic}-${each.partition} ${each.state} ${each.goal} ${each.reason}`);
+    return pageOf(input, rows, textsOf["balancer-moves"]);
   },
 };

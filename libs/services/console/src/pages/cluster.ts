@@ -1,9 +1,10 @@
 import type { LoadSample, NodeRow } from "@moldau/console-api";
 import { validateInput } from "@moldau/services-kit";
-import { Type } from "@moldau/validation";
-import { nonNegative } from "../input";
+import { stringEnum, Type } from "@moldau/validation";
+import { nonNegative, text } from "../input";
 import type { ClusterReports } from "../cluster-reports";
 import { pageOf, type Readers } from "./page";
+import { textsOf } from "./row-texts";
 
 /**
  * Newer load samples are omitted, because their sum is too low until all processes have reported. Reports may be three seconds
@@ -12,6 +13,7 @@ import { pageOf, type Readers } from "./page";
 const SETTLE_MS = 4_000;
 
 const loadInput = Type.Object({ node: Type.Optional(nonNegative) });
+const nodesInput = Type.Object({ role: Type.Optional(stringEnum(["broker", "gateway"])), node: Type.Optional(text) });
 
 export const clusterReads: Readers<"load" | "object-store" | "nodes"> = {
   async load(input, ctx) {
@@ -37,10 +39,13 @@ export const clusterReads: Readers<"load" | "object-store" | "nodes"> = {
 
   "object-store": async (_, ctx) => (await ctx.clusterReports()).objectStore(),
 
-  nodes: async (input, ctx) =>
-    pageOf(input, await nodeRows(await ctx.clusterReports()), ({ nodeId, name, roles, rack, pool, state }) =>
-      [nodeId, name, ...roles, rack, pool, state].join(" "),
-    ),
+  async nodes(input, ctx) {
+    const { role, node } = validateInput(nodesInput, input);
+    const rows = (await nodeRows(await ctx.clusterReports()))
+      .filter(({ roles }) => role === undefined || roles.includes(role))
+      .filter(({ nodeId }) => node === undefined || node === String(nodeId));
+    return pageOf(input, rows, textsOf.nodes);
+  },
 };
 
 /** Combines the samples of two processes: it adds their rates, and takes the higher latency and utilization. */

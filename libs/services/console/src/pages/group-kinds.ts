@@ -8,8 +8,6 @@ import {
   readGroupLag,
   readQueue,
   readStreamsGroup,
-  shareGroupOf,
-  streamsGroupOf,
   type StreamsGroupLag,
 } from "@moldau/inspect";
 import { HttpError } from "@moldau/services-kit";
@@ -40,20 +38,6 @@ export async function groupOf({ cache, admin }: UserContext, id: string): Promis
 export function kindOf(type: string): GroupKind {
   const name = type.toLowerCase();
   return name === "share" || name === "streams" ? name : "consumer";
-}
-
-/** The committed offsets of a group, or the start offsets of a share group. They are read without the cache. */
-export async function positionsOf(admin: Admin, id: string) {
-  const shareGroup = await shareGroupOf(admin, id);
-  const group = shareGroup ?? (await streamsGroupOf(admin, id)) ?? (await admin.describeGroups([id]))[0];
-  const offsets = shareGroup
-    ? (await admin.describeShareGroupOffsets(id)).map((at) => ({ ...at, offset: at.startOffset }))
-    : await admin.committedOffsets(id);
-  return {
-    isShareGroup: shareGroup !== undefined,
-    hasMembers: group !== undefined && group.members.length > 0,
-    committed: offsets.filter(({ offset }) => offset >= 0),
-  };
 }
 
 /** The APIs of consumer groups report a group of another kind as dead. */

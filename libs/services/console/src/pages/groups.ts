@@ -1,11 +1,21 @@
 import type { GroupRow, Lag } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
-import { partitionName, planReset, type ResetTarget } from "@moldau/inspect";
+import {
+  applyReset,
+  effectText,
+  offsetsOfGroup,
+  partitionName,
+  planReset,
+  resetEffect,
+  type ResetTarget,
+} from "@moldau/inspect";
 import { integerLike, nullable, type Static, stringEnum, Type } from "@moldau/validation";
 import { flag, int32, nonNegative, text } from "../input";
 import { ownersOf, troublesOf } from "../pipeline/stages";
-import { type AnyGroup, groupOf, kindOf, positionsOf } from "./group-kinds";
-import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
+import { listedGroups, textsForFilter } from "./group-index";
+import { type AnyGroup, groupOf, kindOf } from "./group-kinds";
+import { filterOf, pageOf, type Readers, sortedPageOf, type Writers } from "./page";
+import { textsOf } from "./row-texts";
 
 /** The protocols of the groups in which the registry and Connect elect their leaders. */
 const SERVICE_PROTOCOLS = ["sr", "moldau-connect"];
@@ -26,13 +36,15 @@ const positionInput = Type.Object({ value: nonNegative });
 const shiftInput = Type.Object({ value: integerLike({ minimum: Number.MIN_SAFE_INTEGER }) });
 const resetInput = Type.Object({
   group: text,
-  isShift: Type.Optional(Type.Boolean()),
+  keepFinished: Type.Boolean(),
+  effect: Type.Object({ repeated: nonNegative, skipped: nonNegative, isEstimate: Type.Boolean() }),
   offsets: Type.Array(
     Type.Object({
       topic: text,
       partition: int32,
       before: nullable(nonNegative),
       after: nonNegative,
+      clamped: Type.Boolean(),
     }),
   ),
 });
@@ -43,7 +55,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     const { sort, internal } = validateInput(groupsInput, input);
     const byLag = sort !== "name";
     const [all, owners, troubles, estimates] = await Promise.all([
-      ctx.cache.get("groups", () => ctx.admin.listGroups()),
+      listedGroups(ctx),
       ownersOf(ctx, "internalGroups"),
       troublesOf(ctx, "queue", "streams"),
       byLag ? ctx.reportsIfAllowed().then((clusterReports) => clusterReports?.lagSeconds()) : undefined,
@@ -58,7 +70,7 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     const sorted = all
       .filter((group) => internal === "true" || !isInternal(group))
       .sort((a, b) => (estimates?.get(b.groupId) ?? 0) - (estimates?.get(a.groupId) ?? 0));
-    const page = pageOf(input, sorted, ({ groupId }) => `${groupId} ${owners.get(groupId)?.name ?? ""}`);
+    const page = pageOf(input, sorted, await textsForFilter(ctx, filterOf(input), { showsTopics: true }));
     const rows = await Promise.all(
       page.rows.map(({ groupId: id, state, type }) =>
         // A user may be allowed to list a group, but not to describe it.
@@ -91,13 +103,12 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
     pageOf(
       input,
       (await groupOf(ctx, validateInput(groupInput, input).group)).partitions.toSorted(byLargestLag),
-      partitionName,
+      textsOf.offsets,
     ),
 
   async members(input, ctx) {
     const { members } = await groupOf(ctx, validateInput(groupInput, input).group);
-    const page = sortedPageOf(input, members, ({ clientId, memberId, host }) => `${clientId} ${memberId} ${host}`);
-    const rows = page.rows.map(({ memberId, instanceId, clientId, host, assignment, tasks }) => {
+    const rows = members.map(({ memberId, instanceId, clientId, host, assignment, tasks }) => {
       const text = assignment.map(({ topic, partitions }) => `${topic}: ${partitions.join(", ")}`).join("; ");
       return {
         memberId,
@@ -109,13 +120,14 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         tasks: tasks === undefined ? null : shortened(tasks),
       };
     });
-    return { ...page, rows };
+    return sortedPageOf(input, rows, textsOf.members);
   },
 
   async "reset-preview"(input, ctx) {
     const preview = validateInput(previewInput, input);
     const target = targetOf(preview.to, input);
-    const { committed } = await positionsOf(ctx.admin, preview.group);
+    const group = await offsetsOfGroup(ctx.admin, preview.group);
+    const committed = await group.read();
     const named = preview.topic === undefined ? undefined : await ctx.topic(preview.topic);
     const partitions = (named?.partitions.map(({ partition }) => ({ topic: named.name, partition })) ?? committed)
       .filter(({ partition }) => partition === (preview.partition ?? partition))
@@ -127,36 +139,35 @@ export const groupReads: Readers<"groups" | "group" | "offsets" | "members" | "r
         400,
         `these are more than ${RESET_PARTITIONS_MAX} partitions: choose a topic, or use moldau group reset-offsets`,
       );
-    return planReset(ctx.admin, target, { partitions, committed });
+    const plan = await planReset(ctx.admin, target, { partitions, committed });
+    const effect = await resetEffect(ctx.admin, group, plan);
+    return { ...plan, effect, summary: `The group would ${effectText(effect, group)}.` };
   },
 };
 
 export const groupWrites: Writers<"reset"> = {
   /** Commits exactly what the preview showed. */
   async reset(input, { admin }) {
-    const { group: id, offsets: rows, isShift = false } = validateInput(resetInput, input);
-    const offsets = rows.map(({ topic, partition, before, after }) => ({
-      topic,
-      partition,
-      before: before ?? undefined,
-      offset: after,
-    }));
-    const { committed, hasMembers, isShareGroup } = await positionsOf(admin, id);
-    if (hasMembers)
+    const { group: id, effect: previewed, ...plan } = validateInput(resetInput, input);
+    const group = await offsetsOfGroup(admin, id);
+    if (group.members > 0)
       throw new HttpError(409, "the group has members, which would overwrite the change: stop them first");
-    const now = new Map(committed.map((at) => [partitionName(at), at.offset]));
-    if (offsets.some((at) => at.before !== now.get(partitionName(at))))
+    const now = new Map((await group.read()).map((at) => [partitionName(at), at.offset]));
+    if (plan.offsets.some((at) => at.before !== (now.get(partitionName(at)) ?? null)))
       throw new HttpError(409, "the group's offsets have changed since the preview: preview again");
-    if (!isShareGroup) return admin.commitOffsets(id, offsets);
-    // Skipping jobs must not repeat the finished ones after them.
-    const keepFinished = isShift && offsets.some(({ before, offset }) => before !== undefined && offset > before);
-    for (const { error } of await admin.alterShareGroupOffsets(id, offsets, { keepFinished }))
-      if (error !== null) throw error as Error;
+    // A queue can finish jobs while its start offsets stay where they are.
+    const effect = group.isShare && !previewed.isEstimate ? await resetEffect(admin, group, plan) : undefined;
+    if (
+      effect?.isEstimate === false &&
+      (effect.repeated !== previewed.repeated || effect.skipped !== previewed.skipped)
+    )
+      throw new HttpError(409, "the group's jobs have changed since the preview: preview again");
+    await applyReset(group, plan);
   },
 };
 
 export function rowOf({ groupId, kind, state, members, partitions, lag, lagSeconds }: AnyGroup): GroupRow {
-  const topics = [...new Set(partitions.map(({ topic }) => topic))].slice(0, TOPICS_MAX);
+  const topics = [...new Set(partitions.map(({ topic }) => topic))].sort().slice(0, TOPICS_MAX);
   return { id: groupId, kind, state, members: members.length, topics, lag, lagSeconds };
 }
 

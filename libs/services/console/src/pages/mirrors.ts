@@ -15,6 +15,7 @@ import { Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
 import { text } from "../input";
 import { pageOf, type Readers, sortedPageOf } from "./page";
+import { textsOf } from "./row-texts";
 
 const mirrorInput = Type.Object({ mirror: text });
 const LEVELS = ["problem", "warning", "info"];
@@ -22,7 +23,7 @@ const LEVELS = ["problem", "warning", "info"];
 type Route = "mirrors" | "mirror" | "mirror-topics" | "mirror-failures" | "mirror-groups" | "mirror-notes";
 
 export const mirrorReads: Readers<Route> = {
-  mirrors: async (input, ctx) => sortedPageOf(input, (await mirrorsOf(ctx)).map(rowOf), ({ name }) => name),
+  mirrors: async (input, ctx) => sortedPageOf(input, (await mirrorsOf(ctx)).map(rowOf), textsOf.mirrors),
 
   async mirror(input, ctx) {
     const mirror = await mirrorOf(input, ctx);
@@ -40,7 +41,11 @@ export const mirrorReads: Readers<Route> = {
 
   async "mirror-topics"(input, ctx) {
     const mirror = await mirrorOf(input, ctx);
-    const page = pageOf(input, mirror.topics.toSorted(worstFirst), ({ name, state }) => `${name} ${state}`);
+    const page = pageOf(input, mirror.topics.toSorted(worstFirst), (topic) => [
+      topic.name,
+      topic.state,
+      stoppedCountOf(topic) > 0 && `${stoppedCountOf(topic)} stopped`,
+    ]);
     // The copied fraction of a topic costs requests for offsets, so it is read only for the topics of this page.
     const shares = await readCopiedShares(ctx.admin, Object.assign({}, mirror, { topics: page.rows }));
     const rows = page.rows.map((topic) => ({
@@ -65,17 +70,17 @@ export const mirrorReads: Readers<Route> = {
       }),
     );
     rows.sort((a, b) => Number(a.stopKind === null) - Number(b.stopKind === null));
-    return pageOf(input, rows, (row) => `${row.topic}-${row.partition} ${row.stopKind ?? ""} ${row.message}`);
+    return pageOf(input, rows, textsOf["mirror-failures"]);
   },
 
   "mirror-groups": async (input, ctx) =>
-    sortedPageOf(input, (await mirrorOf(input, ctx)).groups, ({ groupId, state }) => `${groupId} ${state}`),
+    sortedPageOf(input, (await mirrorOf(input, ctx)).groups, textsOf["mirror-groups"]),
 
   async "mirror-notes"(input, ctx) {
     const rows = (await mirrorOf(input, ctx)).notes
       .map(({ level, kind, message }) => ({ level, kind, message }))
       .sort((a, b) => LEVELS.indexOf(a.level) - LEVELS.indexOf(b.level));
-    return pageOf(input, rows, ({ level, kind, message }) => `${level} ${kind} ${message}`);
+    return pageOf(input, rows, textsOf["mirror-notes"]);
   },
 };
 

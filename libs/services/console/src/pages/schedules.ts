@@ -2,7 +2,9 @@ import { validateInput } from "@moldau/services-kit";
 import { stringEnum, Type } from "@moldau/validation";
 import { text } from "../input";
 import { pageOf, type Readers, type Writers } from "./page";
+import { textsOf } from "./row-texts";
 
+const listInput = Type.Object({ topic: Type.Optional(text) });
 const changeInput = Type.Object({
   topic: text,
   name: text,
@@ -11,16 +13,18 @@ const changeInput = Type.Object({
 
 export const scheduleReads: Readers<"schedules"> = {
   async schedules(input, { admin }) {
-    const rows = (await admin.listSchedules()).map(({ topic, name, cron, timeZone, state, lastRunMs, nextRunMs }) => ({
-      topic,
-      name,
-      cron,
-      timeZone,
-      state,
-      lastRunMs,
-      nextRunMs,
-    }));
-    return pageOf(input, rows, ({ topic, name, state }) => `${topic} ${name} ${state}`);
+    const rows = (await admin.listSchedules(validateInput(listInput, input).topic)).map(
+      ({ topic, name, cron, timeZone, state, lastRunMs, nextRunMs }) => ({
+        topic,
+        name,
+        cron,
+        timeZone,
+        state,
+        lastRunMs,
+        nextRunMs,
+      }),
+    );
+    return pageOf(input, rows, textsOf.schedules);
   },
 };
 

@@ -1,9 +1,10 @@
-// Configurations, quotas, tenants, users and ACLs.
-import type { Acl, AclFilter, Admin, TenantDescription } from "@moldau/client";
-import { aclOperations, aclResourceTypes, type ConfigResource, type QuotaRow } from "@moldau/console-api";
+// Configurations, quotas and tenants.
+import type { Admin, TenantDescription } from "@moldau/client";
+import { unknownBrokerKey } from "@moldau/config";
+import { type ConfigResource, parseQuota, printQuota, type QuotaRow } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
-import { nullable, nullish, numeric, stringEnum, Type } from "@moldau/validation";
-import { hasCode, KafkaError } from "@moldau/base";
+import { nullable, nullish, stringEnum, Type } from "@moldau/validation";
+import { hasCode, KafkaError, quotaMistake } from "@moldau/base";
 import {
   offerStatesOf,
   ownedTopicText,
@@ -13,7 +14,8 @@ import {
 } from "@moldau/extensions";
 import { text } from "../input";
 import { configKeyOf, plainValue, settableKeys } from "./config-keys";
-import { pageOf, type Readers, sortedPageOf, type Writers } from "./page";
+import { filterOf, pageOf, type Readers, sortedPageOf, type Writers } from "./page";
+import { textsOf } from "./row-texts";
 
 /** The names of the sources, by `DescribeConfigsResponse.ConfigSource`. */
 const sources: Readonly<Record<number, string>> = {
@@ -34,29 +36,16 @@ const TENANT_RATES = [
 ] as const;
 
 const resourceInput = Type.Object({ type: stringEnum(["topic", "broker", "group"]), name: nullish(text) });
+const tenantsInput = Type.Object({ tenant: Type.Optional(text) });
 const configInput = Type.Object({ key: text, value: nullable(text) });
 const quotaInput = Type.Object({
   entity: Type.Object({ user: nullish(text), clientId: nullish(text), ip: nullish(text) }),
   key: text,
-  value: nullable(numeric),
-});
-const userInput = Type.Object({
-  user: text,
-  mechanism: stringEnum(["SCRAM-SHA-512", "SCRAM-SHA-256"]),
-  password: nullable(text),
-});
-/** Every field is required: in a filter, an absent field would match other ACLs too. */
-const aclInput = Type.Object({
-  principal: text,
-  host: text,
-  permission: stringEnum(["allow", "deny"]),
-  operation: stringEnum(aclOperations),
-  resourceType: stringEnum(aclResourceTypes),
-  patternType: stringEnum(["literal", "prefixed"]),
-  resourceName: text,
+  value: nullable(text),
+  isNew: Type.Optional(Type.Boolean()),
 });
 
-export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenants" | "offers" | "users" | "acls"> = {
+export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenants" | "offers"> = {
   async configs(input, { admin }) {
     const resource = resourceOf(input);
     const own = resource.name === "" ? "all brokers" : resource.type;
@@ -66,6 +55,7 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
       source: sources[entry.source] ?? "unknown",
       isOwn: sources[entry.source] === own,
       isReadOnly: entry.readOnly,
+      isUnknown: resource.type === "broker" && unknownBrokerKey(entry.name) !== undefined,
       isSecret: entry.sensitive,
       documentation: entry.documentation ?? "",
     }));
@@ -73,11 +63,11 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
       if (isOwn) return 0;
       return source === "default" ? 2 : 1;
     };
-    return pageOf(
-      input,
-      rows.sort((a, b) => rankOf(a) - rankOf(b) || (a.key < b.key ? -1 : 1)),
-      ({ key }) => key,
-    );
+    // Descriptions mention other keys, so the keys that match the filter come first.
+    const wanted = filterOf(input);
+    const distanceOf = ({ key }: (typeof rows)[number]) => Number(key !== wanted) + Number(!key.includes(wanted));
+    rows.sort((a, b) => distanceOf(a) - distanceOf(b) || rankOf(a) - rankOf(b) || (a.key < b.key ? -1 : 1));
+    return pageOf(input, rows, textsOf.configs);
   },
 
   "config-keys": (input) => Promise.resolve(settableKeys(resourceOf(input).type)),
@@ -91,14 +81,13 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
       if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) return [];
       throw error;
     });
-    return sortedPageOf<QuotaRow>(input, [...rows, ...tenantRatesOf(tenants)], ({ tenant, entity, key }) =>
-      [tenant, entity.user, entity.clientId, entity.ip, key].join(" "),
-    );
+    return sortedPageOf<QuotaRow>(input, [...rows, ...tenantRatesOf(tenants)], textsOf.quotas);
   },
 
   async tenants(input, { admin }) {
+    const { tenant: only } = validateInput(tenantsInput, input);
     const rows = (await tenantsOf(admin))
-      .filter(({ isDeleted }) => !isDeleted)
+      .filter(({ name, isDeleted }) => !isDeleted && name === (only ?? name))
       .flatMap(({ name: tenant, limits, usage }) =>
         TENANT_LIMITS.map((limit) => ({
           tenant,
@@ -108,27 +97,15 @@ export const settingReads: Readers<"configs" | "config-keys" | "quotas" | "tenan
           max: limits[limit] ?? null,
         })),
       );
-    return pageOf(input, rows, ({ tenant, option }) => `${tenant} ${option}`);
+    return pageOf(input, rows, textsOf.tenants);
   },
 
   async offers(input, { admin }) {
     const rows = offerStatesOf(await tenantsOf(admin)).map((offer) => {
       return { topic: ownedTopicText(offer), reader: offer.reader, alias: offer.name ?? null, state: offer.state };
     });
-    return pageOf(input, rows, ({ topic, reader, alias }) => `${topic} ${reader} ${alias ?? ""}`);
+    return pageOf(input, rows, textsOf.offers);
   },
-
-  async users(input, { admin }) {
-    const rows = (await admin.describeUserScramCredentials()).flatMap(({ user, credentials }) =>
-      credentials.map((each) => ({ user, ...each })),
-    );
-    return sortedPageOf(input, rows, ({ user, mechanism }) => `${user} ${mechanism}`);
-  },
-
-  acls: async (input, { admin }) =>
-    sortedPageOf(input, await admin.describeAcls(), (acl) =>
-      [acl.principal, acl.resourceType, acl.resourceName, acl.operation, acl.permission, acl.host].join(" "),
-    ),
 };
 
 function tenantsOf(admin: Pick<Admin, "listTenants">): Promise<TenantDescription[]> {
@@ -149,54 +126,37 @@ function tenantRatesOf(tenants: readonly TenantDescription[]): QuotaRow[] {
     );
 }
 
-export const settingWrites: Writers<"config" | "quota" | "user" | "add-acl" | "remove-acl"> = {
+export const settingWrites: Writers<"config" | "quota"> = {
   config(input, { admin }) {
     const { key, value } = validateInput(configInput, input);
     const resource = resourceOf(input);
+    const mistake = resource.type === "broker" && value !== null && unknownBrokerKey(key);
+    if (mistake) throw new HttpError(400, mistake);
     return admin.alterConfigs(resource, { [key]: value === null ? null : plainValue(resource.type, { key, value }) });
   },
 
-  quota(input, { admin }) {
-    const { entity: named, key, value } = validateInput(quotaInput, input);
+  async quota(input, { admin }) {
+    const { entity: named, key, value: typed, isNew } = validateInput(quotaInput, input);
     const entity: QuotaRow["entity"] = {};
     for (const part of ["user", "clientId", "ip"] as const) if (named[part] !== undefined) entity[part] = named[part];
     if (Object.keys(entity).length === 0) throw new HttpError(400, "a quota needs a user, a client id or an address");
-    return admin.alterClientQuotas(entity, { [key]: value });
-  },
-
-  async user(input, { admin }) {
-    const { user, mechanism, password } = validateInput(userInput, input);
-    if (password === null) {
-      return throwFirst(await admin.alterUserScramCredentials([{ user, mechanism, delete: true }]));
+    const limit = typed === null ? { value: null } : parseQuota({ key, typed });
+    if ("problem" in limit) throw new HttpError(400, limit.problem);
+    if (isNew) {
+      const mistake = quotaMistake(entity);
+      if (mistake) throw new HttpError(400, mistake);
+      const value = (await admin.describeClientQuotas(entity, { strict: true }))[0]?.quotas[key];
+      if (value !== undefined)
+        throw new HttpError(
+          409,
+          `this quota already exists, with the limit ${printQuota({ key, value })}; edit it in its row`,
+        );
     }
-    // The old password must stop working with every mechanism. Kafka accepts one change of a user per request.
-    const [account] = await admin.describeUserScramCredentials([user]);
-    const others = (account?.credentials ?? []).filter((each) => each.mechanism !== mechanism);
-    for (const each of [...others, { mechanism }]) {
-      throwFirst(await admin.alterUserScramCredentials([{ user, password, ...each }]));
-    }
-  },
-
-  "add-acl": async (input, { admin }) => throwFirst(await admin.createAcls([aclOf(input)])),
-
-  async "remove-acl"(input, { admin }) {
-    throwFirst((await admin.deleteAcls([aclOf(input)])).flatMap((result) => [result, ...result.matches]));
+    await admin.alterClientQuotas(entity, { [key]: limit.value });
   },
 };
 
 function resourceOf(input: unknown): ConfigResource {
   const { type, name } = validateInput(resourceInput, input);
   return { type, name: name ?? "" };
-}
-
-function aclOf(input: unknown): Acl & AclFilter {
-  const { principal, host, permission, operation, resourceType, patternType, resourceName } = validateInput(
-    aclInput,
-    input,
-  );
-  return { principal, host, permission, operation, resourceType, patternType, resourceName };
-}
-
-function throwFirst(results: readonly { error: Error | null }[]): void {
-  for (const { error } of results) if (error !== null) throw error;
 }

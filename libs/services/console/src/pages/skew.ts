@@ -6,6 +6,7 @@ import type { UserContext } from "../access/user-context";
 import { int32, nonNegative, text } from "../input";
 import { Decoder, show } from "../records/formats";
 import { pageOf, type Readers } from "./page";
+import { textsOf } from "./row-texts";
 
 const KEY_LENGTH_MAX = 200;
 /** Each sample holds decompressed batches in the memory of a process that also runs roles. */
@@ -19,7 +20,7 @@ const keysInput = Type.Object({ ...skewFields, partition: int32 });
 export const skewReads: Readers<"skew" | "hot-keys"> = {
   async skew(input, ctx) {
     const { partitions, summary } = await skewOf(ctx, validateInput(skewInput, input));
-    return { ...pageOf(input, partitions, ({ partition }) => String(partition)), summary };
+    return { ...pageOf(input, partitions, textsOf.skew), summary };
   },
 
   async "hot-keys"(input, ctx) {

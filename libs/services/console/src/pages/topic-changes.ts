@@ -1,12 +1,16 @@
 import { hasCode, KafkaError } from "@moldau/base";
 import { HttpError, validateInput } from "@moldau/services-kit";
+import { forEachLimited } from "@moldau/timers";
 import { integerLike, Type } from "@moldau/validation";
+import { httpErrorOf } from "../errors";
 import { int32, text, topicInput } from "../input";
 import { plainValue } from "./config-keys";
 import type { Writers } from "./page";
 
 /** This offset stands for the high watermark in DeleteRecords. */
 const HIGH_WATERMARK = -1;
+/** Each removal of a schedule is a transaction. */
+const REMOVALS_MAX = 8;
 
 const newTopicInput = Type.Object({
   topic: text,
@@ -15,6 +19,7 @@ const newTopicInput = Type.Object({
   configs: Type.Array(Type.Object({ key: text, value: text })),
 });
 const partitionsInput = Type.Object({ topic: text, count: int32 });
+const deletionInput = Type.Object({ topic: text, removesSchedules: Type.Optional(Type.Boolean()) });
 
 export const topicWrites: Writers<"create-topic" | "add-partitions" | "empty-topic" | "delete-topic"> = {
   async "create-topic"(input, { admin }) {
@@ -57,6 +62,14 @@ export const topicWrites: Writers<"create-topic" | "add-partitions" | "empty-top
   },
 
   async "delete-topic"(input, { admin }) {
-    await admin.deleteTopic(validateInput(topicInput, input).topic);
+    const { topic, removesSchedules } = validateInput(deletionInput, input);
+    const schedules = removesSchedules ? await admin.listSchedules(topic) : [];
+    // The topic goes first, so that a rejected deletion leaves its schedules running.
+    await admin.deleteTopic(topic);
+    await forEachLimited(schedules, REMOVALS_MAX, (each) => admin.removeSchedule(each)).catch((error: unknown) => {
+      const known = httpErrorOf(error);
+      if (known === undefined) throw error;
+      throw new HttpError(known.status, `the topic was deleted, but schedules remain on their page: ${known.message}`);
+    });
   },
 };

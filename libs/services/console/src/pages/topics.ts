@@ -1,6 +1,6 @@
 import { type Admin, type TopicDescription, withoutAddingReplicas } from "@moldau/client";
 import { splitList } from "@moldau/config";
-import type { Topic, TopicLoad, TopicRow } from "@moldau/console-api";
+import { ownerTitle, type Topic, type TopicLoad, type TopicRow } from "@moldau/console-api";
 import { endOffsetsWhereKnown, firstOffsetsWhereKnown, partitionName } from "@moldau/inspect";
 import { validateInput } from "@moldau/services-kit";
 import { stringEnum, Type } from "@moldau/validation";
@@ -31,7 +31,15 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
     if (sort === "partitions") topics.sort((a, b) => b.partitions.length - a.partitions.length);
     else if (sort !== "name")
       topics.sort((a, b) => loadOf(b)[sort] - loadOf(a)[sort] || loadOf(b).sizeBytes - loadOf(a).sizeBytes);
-    const page = pageOf(input, topics, ({ name }) => name);
+    const page = pageOf(input, topics, ({ name, partitions }) => {
+      const { offline, underReplicated } = replicationOf(partitions);
+      const owner = owners.get(name);
+      return [
+        name,
+        offline > 0 ? `${offline} offline` : underReplicated > 0 && `${underReplicated} under-replicated`,
+        owner && ownerTitle(owner),
+      ];
+    });
     const rows = await rowsOf(ctx, page.rows, loads);
     return { ...page, rows: rows.map((row) => ({ ...row, owner: owners.get(row.name) })) };
   },
@@ -50,7 +58,11 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
 
   async partitions(input, ctx) {
     const topic = await ctx.topic(validateInput(topicInput, input).topic);
-    const page = pageOf(input, topic.partitions, ({ partition }) => String(partition));
+    const page = pageOf(input, topic.partitions, ({ partition, leader, replicas, isr }) => [
+      partition,
+      leader < 0 && "none",
+      ...replicas.map((id) => !isr.includes(id) && `${id} out of sync`),
+    ]);
     const boundsOf = await readBounds(ctx.admin, [{ ...topic, partitions: page.rows }]);
     return {
       ...page,
@@ -86,8 +98,7 @@ async function rowsOf(ctx: UserContext, topics: readonly TopicDescription[], loa
     name,
     partitions: partitions.length,
     replicas: partitions[0]?.replicas.length ?? 0,
-    offline: partitions.filter(({ leader }) => leader < 0).length,
-    underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+    ...replicationOf(partitions),
     records: partitions.reduce<number | null>((sum, { partition }) => {
       const { start, end } = boundsOf(name, partition);
       return sum === null || start === null || end === null ? null : sum + end - start;
@@ -95,6 +106,13 @@ async function rowsOf(ctx: UserContext, topics: readonly TopicDescription[], loa
     load: loads === undefined ? null : (loads.get(name) ?? idle),
     remote: remoteLogs?.get(name) ?? null,
   }));
+}
+
+function replicationOf(partitions: TopicDescription["partitions"]): Pick<TopicRow, "offline" | "underReplicated"> {
+  return {
+    offline: partitions.filter(({ leader }) => leader < 0).length,
+    underReplicated: partitions.filter(({ isr, replicas }) => isr.length < replicas.length).length,
+  };
 }
 
 /** Partitions without a leader are left out of the request, because the page would wait for them. */

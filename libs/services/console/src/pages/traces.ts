@@ -18,6 +18,7 @@ import type { UserContext } from "../access/user-context";
 import { ClusterReports } from "../cluster-reports";
 import { flag, text } from "../input";
 import { pageOf, type Readers } from "./page";
+import { textsOf } from "./row-texts";
 
 const SAMPLE_MS = 3_000;
 const RESPONSE_MS = 5_000;
@@ -36,9 +37,7 @@ export const traceReads: Readers<"traces" | "trace"> = {
       .filter((trace) => passesThrough(trace, filter))
       .map((trace) => rowOf(trace, named))
       .sort((a, b) => b.workMs - a.workMs);
-    const page = pageOf(input, rows, ({ request, subject, topics, queries, connectors, clientId, id, error }) =>
-      [request, subject, ...topics, ...queries, ...connectors, clientId, id, error].join(" "),
-    );
+    const page = pageOf(input, rows, textsOf.traces);
     return { ...page, problems };
   },
 

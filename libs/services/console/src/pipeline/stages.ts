@@ -26,7 +26,7 @@ export const pipelineReads: Readers<"pipeline" | "services"> = {
     const rows = (await pipelineOf(ctx)).stages
       .flatMap(({ name, processes = [] }) => processes.map((each) => ({ service: name, ...each })))
       .sort((a, b) => a.service.localeCompare(b.service) || a.instance.localeCompare(b.instance));
-    return pageOf(input, rows, ({ service, instance, state }) => [service, instance, state].join(" "));
+    return pageOf(input, rows, ({ service, instance, state }) => [service, instance, state]);
   },
 };
 

@@ -1,12 +1,14 @@
 // Subjects, their versions and their compatibility levels.
-import { compatibilityLevels, type SchemaContent } from "@moldau/console-api";
+import { compatibilityLevels, languages, type SchemaContent } from "@moldau/console-api";
 import { exampleOf } from "@moldau/schema-codecs";
 import { printJson, type Schema, SchemaRegistryError } from "@moldau/serdes";
 import { HttpError, validateInput } from "@moldau/services-kit";
+import { forEachLimited } from "@moldau/timers";
 import { integerLike, nullable, stringEnum, Type } from "@moldau/validation";
 import { nonNegative, text } from "../input";
-import { type Readers, sortedPageOf, type Writers } from "../pages/page";
+import { filterOf, type Readers, sortedPageOf, type Writers } from "../pages/page";
 
+const REQUESTS_MAX = 16;
 const VERSIONS_MAX = 200;
 
 const versionInput = Type.Object({ subject: text, version: Type.Optional(nonNegative), message: Type.Optional(text) });
@@ -26,12 +28,26 @@ interface Config {
 export const schemaReads: Readers<"subjects" | "schema" | "schema-example" | "compatibility"> = {
   async subjects(input, ctx) {
     const registry = ctx.requireRegistry();
-    const page = sortedPageOf(input, await ctx.cache.get("subjects", () => registry.subjects()), (subject) => subject);
-    const rows = page.rows.map(async (subject) => {
+    const subjects = await ctx.cache.get("subjects", () => registry.subjects());
+    const readRow = async (subject: string) => {
       // It may have been deleted just now, or be closed to this user.
       const found = await registry.version(subject).catch(() => null);
       return { subject, latest: found && { version: found.version, id: found.id, type: found.schemaType ?? "AVRO" } };
-    });
+    };
+    const readLanguages = async () => {
+      const found = new Map<string, string | undefined>();
+      await forEachLimited(subjects, REQUESTS_MAX, async (subject) => {
+        found.set(subject, languages[(await readRow(subject)).latest?.type ?? ""]);
+      });
+      return found;
+    };
+    // The languages cost a request for each subject, so they are read only for a filter that names one.
+    const wanted = filterOf(input);
+    const namesLanguage =
+      wanted.length > 2 && Object.values(languages).some((name) => name.toLowerCase().includes(wanted));
+    const known = namesLanguage ? await ctx.cache.get("languages", readLanguages, { isCostly: true }) : undefined;
+    const page = sortedPageOf(input, subjects, (subject) => [subject, known?.get(subject)]);
+    const rows = page.rows.map(readRow);
     return { ...page, rows: await Promise.all(rows) };
   },
 

@@ -1,6 +1,7 @@
 import type { QueryRow, QueryTopic } from "@moldau/console-api";
 import type { UserContext } from "../access/user-context";
 import { type Readers, sortedPageOf } from "../pages/page";
+import { textsOf } from "../pages/row-texts";
 import { troublesOf } from "../pipeline/stages";
 
 /** The response to `GET /graph`. */
@@ -50,10 +51,7 @@ export const sqlReads: Readers<"sql-catalog" | "queries"> = {
       reads: query.reads.map((name) => topics.get(name)!),
       writes: topics.get(query.writes)!,
     }));
-    // Queries with the same input are neighbours, so that they appear in the same picture.
-    return sortedPageOf(input, rows, ({ id, state, reads, writes }) =>
-      [...[...reads, writes].flatMap(({ name, source }) => [source, name]), id, state].join(" "),
-    );
+    return sortedPageOf(input, rows, textsOf.queries);
   },
 };
 

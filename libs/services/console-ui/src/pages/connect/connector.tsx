@@ -9,14 +9,14 @@ import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, perSecond, time, UNKNOWN } from "../../text/units";
 import { TroubleBadge, TroubleNotice } from "../pipeline/trouble";
-import { lagOf, RecordProblem, RunButton, shortName } from "./parts";
+import { lagOf, RecordProblem, RunButton, savedWarnings, shortName } from "./parts";
 
 const taskColumns: Column<TaskRow>[] = [
   { title: "Task", cell: ({ id }) => id },
   { title: "State", cell: ({ state }) => <RunState of={state} /> },
-  { title: "Worker", look: "mono minor", cell: ({ worker }) => worker ?? UNKNOWN },
-  { title: "Restarts", look: "number minor", cell: ({ restarts }) => count(restarts) },
-  { title: "Records", look: "number minor", cell: ({ records }) => count(records) },
+  { title: "Worker", look: "mono", cell: ({ worker }) => worker ?? UNKNOWN },
+  { title: "Restarts", look: "number", cell: ({ restarts }) => count(restarts) },
+  { title: "Records", look: "number", cell: ({ records }) => count(records) },
   { title: "Throughput", look: "number", cell: ({ recordsPerSecond }) => perSecond(recordsPerSecond) },
   { title: "Behind by", look: "number", cell: lagOf },
 ];
@@ -24,7 +24,7 @@ const taskColumns: Column<TaskRow>[] = [
 const tableColumns: Column<CapturedTableRow>[] = [
   { title: "Table", look: "long", cell: ({ name }) => visible(name) },
   { title: "State", cell: ({ state }) => <RunState of={state} /> },
-  { title: "Rows read", look: "number minor", cell: ({ rows = null }) => count(rows) },
+  { title: "Rows read", look: "number", cell: ({ rows = null }) => count(rows) },
   { title: "Detail", look: "long half", cell: ({ detail = "" }) => visible(detail) },
 ];
 
@@ -54,6 +54,8 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string | undef
       () => setOutcome({ note: confirmations[action] }),
       (error: ApiError) => setOutcome({ error }),
     );
+  const [warnings = []] = useState(savedWarnings.get(name));
+  useEffect(() => void savedWarnings.delete(name), []);
   const { data } = loaded;
   return (
     <>
@@ -74,6 +76,9 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string | undef
         )}
       </Heading>
       <Problem error={error} />
+      {warnings.map((warning) => (
+        <p class="notice warn">Saved with a warning: {visible(warning)}</p>
+      ))}
       <Await loaded={loaded}>{(connector) => <Details connector={connector} tab={tab} />}</Await>
     </>
   );

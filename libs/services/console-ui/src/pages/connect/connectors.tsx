@@ -42,10 +42,10 @@ const columns: Column<ConnectorRow>[] = [
       </>
     ),
   },
-  { title: "Plug-in", look: "minor", cell: ({ className }) => shortName(className) },
-  { title: "Type", look: "minor", cell: ({ type }) => type },
-  { title: "Tasks running", look: "number minor", cell: (row) => `${row.runningTaskCount} of ${row.taskCount}` },
-  { title: "Throughput", look: "number minor", cell: ({ recordsPerSecond }) => perSecond(recordsPerSecond) },
+  { title: "Plug-in", cell: ({ className }) => shortName(className) },
+  { title: "Type", cell: ({ type }) => type },
+  { title: "Tasks running", look: "number", cell: (row) => `${row.runningTaskCount} of ${row.taskCount}` },
+  { title: "Throughput", look: "number", cell: ({ recordsPerSecond }) => perSecond(recordsPerSecond) },
   { title: "Behind by", look: "number", cell: lagOf },
 ];
 

@@ -7,7 +7,7 @@ import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { plural } from "../../text/units";
 import { KeyFields } from "./key-fields";
-import { RecordProblem } from "./parts";
+import { RecordProblem, savedWarnings } from "./parts";
 
 interface FormProps {
   initial: ConnectorConfig;
@@ -51,23 +51,32 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
     }
   };
   // Like `actionOf`, but an invalid configuration shows its errors in the fields instead of running `work`.
-  const validatedActionOf = (name: string, work: (config: ConnectorConfig) => Promise<string | void>) =>
+  const validatedActionOf = (
+    name: string,
+    work: (config: ConnectorConfig, warnings: string[]) => Promise<string | void>,
+  ) =>
     actionOf(name, async (current) => {
       const found = await run("validate-connector", { config: current });
       setKeys(found);
       const invalid = found.filter(({ errors }) => errors.length > 0);
-      if (invalid.length === 0) return work(current);
-      setJson(null);
+      const warnings = found.flatMap((key) => key.warnings);
+      // Only the fields show errors and warnings.
+      if (invalid.length + warnings.length > 0) setJson(null);
+      if (invalid.length === 0) return work(current, warnings);
       setTimeout(() => form.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus());
       return `${plural(invalid.length, "key")} to correct`;
     });
-  const validate = validatedActionOf("Validating…", () => Promise.resolve("The configuration is valid."));
+  const validate = validatedActionOf("Validating…", (_, { length }) =>
+    Promise.resolve(`The configuration is valid${length > 0 ? `, with ${plural(length, "warning")}` : ""}.`),
+  );
   const dryRun = validatedActionOf("Reading records…", async (config) =>
     setPreview(await run("dry-run-connector", { config })),
   );
-  const save = validatedActionOf("Saving…", async (config) => {
+  const save = validatedActionOf("Saving…", async (config, warnings) => {
     await run("save-connector", { config, isNew });
-    location.hash = href(["connectors", config.name!.trim()]);
+    const name = config.name!.trim();
+    savedWarnings.set(name, warnings);
+    location.hash = href(["connectors", name]);
   });
   const edit = (name: string, value: string) => {
     // An empty field stands for the default.

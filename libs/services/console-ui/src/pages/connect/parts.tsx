@@ -13,6 +13,9 @@ export function shortName(className: string): string {
   return className.replace(/^.*\./, "").replace(/(?<=.)Connector$/, "");
 }
 
+/** The warnings about the configurations that this tab has just saved, by connector. Its page shows them once. */
+export const savedWarnings = new Map<string, string[]>();
+
 export function lagOf({ lagSeconds }: ConnectFigures) {
   return <span class={(lagSeconds ?? 0) >= NOTABLE_LAG_SECONDS ? "late" : undefined}>{seconds(lagSeconds)}</span>;
 }

@@ -1,5 +1,5 @@
 // The names, colors and links of stages, which are the boxes of the pipeline graph. An `Owner` is the kind and name of a stage.
-import type { Owner, PipelineStage } from "@moldau/console-api";
+import { type Owner, ownerName, ownerTitle, type PipelineStage } from "@moldau/console-api";
 import type { Tone } from "../../parts/basics";
 import { href } from "../../state/route";
 import { visible } from "../../text/layout";
@@ -12,22 +12,9 @@ export const STATE_TONES: Partial<Record<PipelineStage["state"], Tone>> = {
   behind: "warn",
 };
 
-const SERVICES: Partial<Record<string, string>> = {
-  registry: "Schema registry",
-  "rest-proxy": "REST proxy",
-  sql: "SQL server",
-  connect: "Connect",
-};
+export const nameOf = (owner: Owner): string => visible(ownerName(owner));
 
-export function nameOf({ kind, name }: Owner): string {
-  return (kind === "service" && SERVICES[name]) || visible(name);
-}
-
-export function titleOf(owner: Owner): string {
-  return owner.kind === "service"
-    ? nameOf(owner)
-    : `${owner.kind === "streams" ? "streams application" : owner.kind} ${nameOf(owner)}`;
-}
+export const titleOf = (owner: Owner): string => visible(ownerTitle(owner));
 
 /** The rate of a consumer is measured in bytes, and that of any other stage in records. */
 export function rateOf({ kind, rate }: PipelineStage): string {

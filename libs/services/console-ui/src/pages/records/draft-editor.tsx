@@ -1,10 +1,9 @@
-import type { Draft, Reads, SchemaExample } from "@moldau/console-api";
+import { type Draft, languages, type Reads, type SchemaExample } from "@moldau/console-api";
 import { useRef, useState } from "preact/hooks";
 import { Problem } from "../../parts/basics";
 import { Select } from "../../parts/forms";
 import { type ApiError, read } from "../../state/api";
 import { useRead, useSettled } from "../../state/hooks";
-import { languages } from "../schemas/languages";
 
 export const plainFormats = [
   ["text", "Text"],

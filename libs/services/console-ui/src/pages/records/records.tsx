@@ -11,10 +11,21 @@ import { spacedHex, visible } from "../../text/layout";
 import { count, plural, time } from "../../text/units";
 import { formatNames, RecordDrawer } from "./record-drawer";
 import { ReplayButton } from "./replay";
-import { SearchForm } from "./search-form";
+import { queryIn, SearchForm, type SearchQuery } from "./search-form";
 
 const placeOf = ({ partition, offset }: RecordRow) => `${partition}-${offset}`;
 const numberOf = (text: string | undefined) => (text === undefined ? undefined : Number(text));
+
+function selectionOf(topic: string, { q: text = "", filter = "", partition, from, at }: SearchQuery): Selection {
+  return {
+    topic,
+    text,
+    filter,
+    partition: numberOf(partition),
+    ...(from === "time" && { timestampMs: numberOf(at) }),
+    ...(from === "offset" && { offset: numberOf(at) }),
+  };
+}
 
 /**
  * The Records tab of a topic. It shows the matches of the search in the URL and, in live mode, the new records after the end of
@@ -34,13 +45,14 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
     setDownloadError(undefined);
   };
   useEvent(events, "changed", restart);
-  const selection: Selection = {
-    topic,
-    text,
-    filter,
-    partition: numberOf(query.partition),
-    ...(from === "time" && { timestampMs: numberOf(query.at) }),
-    ...(from === "offset" && { offset: numberOf(query.at) }),
+  const selection = selectionOf(topic, query);
+  const form = useRef<HTMLFormElement>(null);
+  // The file and the list both follow the form, even if the user has not submitted it.
+  const save = () => {
+    if (!form.current!.reportValidity()) return;
+    const shown = queryIn(form.current!);
+    setQuery(shown);
+    download(selectionOf(topic, shown)).then(() => setDownloadError(undefined), setDownloadError);
   };
   const search = useSearch(
     { ...selection, order: from === "newest" ? "newest" : "oldest" },
@@ -57,14 +69,14 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
   const marked = text === "" ? undefined : searchPattern(text);
   const columns: Column<RecordRow>[] = [
     { title: "Offset", look: "offset", cell: (row) => <a href={hrefWith({ record: placeOf(row) })}>{row.offset}</a> },
-    { title: "Partition", look: "partition minor", cell: ({ partition }) => partition },
-    { title: "Time", look: "time minor muted", cell: ({ timestampMs }) => time(timestampMs) },
-    { title: "Key", look: "key minor mono", cell: ({ key }) => <Preview shown={key} marked={marked} /> },
+    { title: "Partition", look: "partition", cell: ({ partition }) => partition },
+    { title: "Time", look: "time muted", cell: ({ timestampMs }) => time(timestampMs) },
+    { title: "Key", look: "key mono", cell: ({ key }) => <Preview shown={key} marked={marked} /> },
     { title: "Value", look: "mono", cell: ({ value }) => <Preview shown={value} marked={marked} /> },
   ];
   return (
     <section class="card records" aria-busy={phase === "running"}>
-      <SearchForm query={query} onSearch={restart} />
+      <SearchForm form={form} query={query} onSearch={restart} />
       <div class="progress">
         {isLive && search.ends ? (
           <TailStatus tail={tail} isPaused={isPaused} />
@@ -93,7 +105,7 @@ export function Records({ topic, whyNoProduce }: { topic: string; whyNoProduce: 
         </button>
         <button
           title="Saves all matching records as JSON lines, including those that this page does not show"
-          onClick={() => void download(selection).then(() => setDownloadError(undefined), setDownloadError)}
+          onClick={save}
         >
           Download
         </button>

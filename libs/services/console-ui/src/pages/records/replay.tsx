@@ -3,8 +3,8 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { Await, Link } from "../../parts/basics";
 import { Dialog, Form, useObstacle } from "../../parts/forms";
 import { type Column, Table } from "../../parts/table";
-import { type ApiError, read, write } from "../../state/api";
-import type { Loaded } from "../../state/hooks";
+import { write } from "../../state/api";
+import { usePreview } from "../../state/hooks";
 import { href } from "../../state/route";
 import { visible } from "../../text/layout";
 import { count, plural } from "../../text/units";
@@ -35,16 +35,7 @@ export function ReplayButton(request: Pick<ReplayRequest, "topic" | "group">) {
 }
 
 function Preview({ request }: { request: ReplayRequest }) {
-  // It loads only once, so that the replay's own changes do not replace it.
-  const [loaded, setLoaded] = useState<Loaded<Replayed>>({ isBusy: true });
-  useEffect(() => {
-    const ending = new AbortController();
-    read("replay-preview", { topic: request.topic, group: request.group }, ending.signal).then(
-      (data) => setLoaded({ data, isBusy: false }),
-      (error: ApiError) => setLoaded({ error, isBusy: false }),
-    );
-    return () => ending.abort();
-  }, []);
+  const loaded = usePreview("replay-preview", { topic: request.topic, group: request.group });
   return (
     <Await loaded={loaded}>
       {(preview) => (

@@ -1,6 +1,7 @@
-import { useState } from "preact/hooks";
+import type { RefObject } from "preact";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { Dialog, fieldsOf, Select } from "../../parts/forms";
-import { type Route, setQuery } from "../../state/route";
+import { setQuery } from "../../state/route";
 import { time } from "../../text/units";
 
 const starts = [
@@ -22,42 +23,50 @@ const examples = [
   ["timestamp < 2030-01-31T12:00Z", "Also offset and partition."],
 ] as const;
 
-/**
- * The toolbar of a topic's records. It writes the search to the URL: `q` is a text, `filter` a condition on fields, `from`
- * where to start, and `at` the offset or time of that start.
- */
-export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearch: () => void }) {
-  // The start that the user has selected reaches the URL only when the form is submitted. The selection remembers which start
-  // the URL had at the time, so that it is discarded when the URL changes otherwise, such as by the Back button.
+/** A search, as the parameters of the URL. `q` is a text, `filter` a condition on fields, and `at` the offset or time of `from`. */
+export type SearchQuery = Partial<Record<"q" | "filter" | "partition" | "from" | "at", string>>;
+
+/** The search that the form shows, which is not yet that of the URL while the user edits it. */
+export function queryIn(form: HTMLFormElement): SearchQuery {
+  const field = fieldsOf(form);
+  const given = (name: string) => field(name) || undefined;
+  const at = field("from") === "time" ? String(new Date(field("at")).getTime()) : given("at");
+  return { q: given("q"), filter: given("filter"), partition: given("partition"), from: field("from"), at };
+}
+
+interface SearchFormProps {
+  form: RefObject<HTMLFormElement | null>;
+  query: SearchQuery;
+  onSearch: () => void;
+}
+
+/** The toolbar of a topic's records. It writes the search to the URL when it is submitted. */
+export function SearchForm({ form, query, onSearch }: SearchFormProps) {
   const urlStart = query.from ?? "newest";
-  const [selection, setSelection] = useState({ fromInUrl: query.from, from: urlStart });
-  const from = selection.fromInUrl === query.from ? selection.from : urlStart;
+  const [from, setFrom] = useState(urlStart);
+  // A link, a tab or the Back button can change the URL too, and a field that the user has edited no longer follows its default.
+  useLayoutEffect(() => {
+    setFrom(urlStart);
+    for (const input of form.current!.querySelectorAll("input")) input.value = input.defaultValue;
+  }, [query.q, query.filter, query.partition, query.from, query.at]);
   const [showsHelp, setShowsHelp] = useState(false);
   // The URL's offset or time applies only to the URL's kind of start.
   const at = from === query.from ? query.at : undefined;
   const onSubmit = (event: Event) => {
     event.preventDefault();
-    const field = fieldsOf(event.currentTarget as HTMLFormElement);
-    setSelection({ fromInUrl: from, from });
-    setQuery({
-      q: field("q"),
-      filter: field("filter"),
-      partition: field("partition"),
-      from,
-      at: from === "time" ? new Date(field("at")).getTime() : field("at"),
-    });
+    setQuery(queryIn(form.current!));
     onSearch();
   };
   return (
     <>
-      <form class="toolbar" role="search" onSubmit={onSubmit}>
+      <form ref={form} class="toolbar" role="search" onSubmit={onSubmit}>
         <input
           type="search"
           name="q"
           aria-keyshortcuts="/"
           aria-label="Search records"
           placeholder="Search keys, values and headers"
-          defaultValue={query.q}
+          defaultValue={query.q ?? ""}
           autocomplete="off"
         />
         <div class="with-help">
@@ -68,7 +77,7 @@ export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearc
             aria-keyshortcuts="f"
             aria-label="Filter on fields"
             placeholder="Filter: total > 20 and city = Linz"
-            defaultValue={query.filter}
+            defaultValue={query.filter ?? ""}
             autocomplete="off"
             spellcheck={false}
           />
@@ -76,14 +85,17 @@ export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearc
             ?
           </button>
         </div>
-        <Select
-          label="Start"
-          options={starts}
-          value={from}
-          onChoose={(from) => setSelection({ fromInUrl: query.from, from })}
-        />
+        <Select label="Start" name="from" options={starts} value={from} onChoose={setFrom} />
         {from === "offset" && (
-          <input type="number" name="at" min={0} required aria-label="Offset" placeholder="Offset" defaultValue={at} />
+          <input
+            type="number"
+            name="at"
+            min={0}
+            required
+            aria-label="Offset"
+            placeholder="Offset"
+            defaultValue={at ?? ""}
+          />
         )}
         {from === "time" && (
           <input
@@ -91,7 +103,7 @@ export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearc
             name="at"
             required
             aria-label="Time"
-            defaultValue={at && time(Number(at)).slice(0, 16)}
+            defaultValue={at ? time(Number(at)).slice(0, 16) : ""}
           />
         )}
         <input
@@ -100,7 +112,7 @@ export function SearchForm({ query, onSearch }: { query: Route["query"]; onSearc
           min={0}
           aria-label="Partition"
           placeholder="Partition"
-          defaultValue={query.partition}
+          defaultValue={query.partition ?? ""}
         />
         <button class="primary">Search</button>
       </form>

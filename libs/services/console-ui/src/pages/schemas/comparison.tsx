@@ -7,7 +7,7 @@ import { useRead } from "../../state/hooks";
 import { setQuery, useRoute } from "../../state/route";
 import { visible } from "../../text/layout";
 import { plural } from "../../text/units";
-import { indented } from "./languages";
+import { indented } from "./indented";
 
 const DIFF_MS_MAX = 1_000;
 /** Unchanged lines that are shown before and after a change. */

@@ -1,4 +1,4 @@
-import { compatibilityLevels, type NewSchema, type Schema, type SchemaCheck } from "@moldau/console-api";
+import { compatibilityLevels, languages, type NewSchema, type Schema, type SchemaCheck } from "@moldau/console-api";
 import { useContext, useLayoutEffect, useRef, useState } from "preact/hooks";
 import { announce } from "../../parts/announcements";
 import { Change, Choice, closeDialog, Dialog, Field, Form, READ_ONLY } from "../../parts/forms";
@@ -6,7 +6,7 @@ import { lookUp, write } from "../../state/api";
 import { AllowsWrites, useRead } from "../../state/hooks";
 import { href } from "../../state/route";
 import { Diff, Reasons } from "./comparison";
-import { indented, languages } from "./languages";
+import { indented } from "./indented";
 
 const templates: Record<string, string> = {
   AVRO: indented({ type: "AVRO", text: '{"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]}' }),

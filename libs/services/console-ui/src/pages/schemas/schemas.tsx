@@ -1,4 +1,4 @@
-import type { Schema, SubjectRow } from "@moldau/console-api";
+import { languages, type Schema, type SubjectRow } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading, Json, Link, Tabs } from "../../parts/basics";
 import { Select } from "../../parts/forms";
 import { type Column, List } from "../../parts/table";
@@ -7,14 +7,13 @@ import { href, setQuery, useRoute } from "../../state/route";
 import { visible } from "../../text/layout";
 import { UNKNOWN } from "../../text/units";
 import { CompareVersions } from "./comparison";
-import { languages } from "./languages";
 import { levelName, RegisterSchema, SetCompatibility } from "./schema-changes";
 
 const columns: Column<SubjectRow>[] = [
   { title: "Subject", look: "long", cell: ({ subject }) => <Link to={["schemas", subject]} /> },
   { title: "Language", cell: ({ latest }) => latest && <Badge>{languages[latest.type] ?? latest.type}</Badge> },
   { title: "Version", look: "number", cell: ({ latest }) => latest?.version ?? UNKNOWN },
-  { title: "Schema id", look: "number minor", cell: ({ latest }) => latest?.id ?? UNKNOWN },
+  { title: "Schema id", look: "number", cell: ({ latest }) => latest?.id ?? UNKNOWN },
 ];
 
 export function SchemasPage() {

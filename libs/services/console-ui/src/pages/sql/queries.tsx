@@ -33,10 +33,10 @@ const columns: Column<QueryRow>[] = [
       </>
     ),
   },
-  { title: "Reads", look: "long minor", cell: ({ reads }) => reads.map(({ source }) => source).join(", ") },
-  { title: "Writes", look: "long minor", cell: ({ writes }) => writes.source },
-  { title: "Failed records", look: "number minor", cell: ({ failedRecords }) => count(failedRecords) },
-  { title: "Rate", look: "number minor", cell: ({ rate }) => perSecond(rate) },
+  { title: "Reads", look: "long", cell: ({ reads }) => reads.map(({ source }) => source).join(", ") },
+  { title: "Writes", look: "long", cell: ({ writes }) => writes.source },
+  { title: "Failed records", look: "number", cell: ({ failedRecords }) => count(failedRecords) },
+  { title: "Rate", look: "number", cell: ({ rate }) => perSecond(rate) },
   { title: "Lag", look: "number", cell: ({ lag }) => count(lag) },
 ];
 

@@ -51,10 +51,10 @@ export function Skew({ topic, whyNoRead }: { topic: string; whyNoRead: string | 
         </>
       ),
     },
-    { title: "Leader", look: "minor", cell: ({ leader }) => <Link to={["nodes", leader]} /> },
+    { title: "Leader", cell: ({ leader }) => <Link to={["nodes", leader]} /> },
     { title: "Share", cell: ({ share }) => <Meter share={share} /> },
-    { title: "Records", look: "number minor", cell: ({ records }) => count(records) },
-    { title: "To median", look: "number minor", cell: ({ ratio }) => ratio?.toFixed(1) ?? UNKNOWN },
+    { title: "Records", look: "number", cell: ({ records }) => count(records) },
+    { title: "To median", look: "number", cell: ({ ratio }) => ratio?.toFixed(1) ?? UNKNOWN },
     {
       title: "Keys",
       look: "number",

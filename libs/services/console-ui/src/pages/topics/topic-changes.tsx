@@ -149,8 +149,8 @@ export function TopicChanges({ topic: found }: { topic: Topic }) {
         title={`Delete ${topic}`}
         action="Delete topic"
         denial={denialOf(found, "Delete")}
-        submit={async () => {
-          await write("delete-topic", { topic });
+        submit={async (field) => {
+          await write("delete-topic", { topic, removesSchedules: field("removesSchedules") !== "" });
           location.replace(href(["topics"]));
           announce(`Deleted topic ${topic}.`);
         }}
@@ -159,7 +159,26 @@ export function TopicChanges({ topic: found }: { topic: Topic }) {
           This deletes the topic permanently, with <strong>{loss}</strong> and its consumers' offsets.
         </p>
         <Confirmation topic={topic} />
+        <Schedules topic={topic} />
       </Change>
+    </>
+  );
+}
+
+/** Names the schedules that send jobs to the topic. A user who may not read them sees none. */
+function Schedules({ topic }: { topic: string }) {
+  const { data } = useRead("schedules", { topic, size: 5 }, { refreshes: false });
+  if (data === undefined || data.total === 0) return null;
+  return (
+    <>
+      <p class="notice warn">
+        It gets jobs from {plural(data.total, "schedule")}: {visible(data.rows.map(({ name }) => name).join(", "))}
+        {data.total > data.rows.length && ", …"}
+      </p>
+      <label class="check">
+        <input type="checkbox" name="removesSchedules" defaultChecked />
+        Also remove the schedules, which would otherwise keep trying to send jobs
+      </label>
     </>
   );
 }

@@ -42,9 +42,9 @@ export const topicList: ListProps<"topics"> = {
         </>
       ),
     },
-    { title: "Partitions", look: "number minor", sort: "partitions", cell: ({ partitions }) => count(partitions) },
-    { title: "Replicas", look: "number minor", cell: ({ replicas }) => replicas },
-    { title: "Records", look: "number minor", cell: ({ records }) => count(records) },
+    { title: "Partitions", look: "number", sort: "partitions", cell: ({ partitions }) => count(partitions) },
+    { title: "Replicas", look: "number", cell: ({ replicas }) => replicas },
+    { title: "Records", look: "number", cell: ({ records }) => count(records) },
     {
       title: "Size",
       look: "number",
@@ -57,7 +57,7 @@ export const topicList: ListProps<"topics"> = {
       ),
     },
     { title: "In", look: "number", sort: "bytesIn", cell: ({ load }) => rate(load?.bytesIn) },
-    { title: "Out", look: "number minor", sort: "bytesOut", cell: ({ load }) => rate(load?.bytesOut) },
+    { title: "Out", look: "number", sort: "bytesOut", cell: ({ load }) => rate(load?.bytesOut) },
   ],
 };
 
@@ -89,7 +89,7 @@ const partitionColumns: Column<PartitionRow>[] = [
     cell: ({ replicas, isr }) =>
       replicas.map((id) => (isr.includes(id) ? <Badge>{id}</Badge> : <Badge tone="warn">{id} out of sync</Badge>)),
   },
-  { title: "Start offset", look: "number minor", cell: ({ start }) => count(start) },
+  { title: "Start offset", look: "number", cell: ({ start }) => count(start) },
   { title: "End offset", look: "number", cell: ({ end }) => count(end) },
 ];
 

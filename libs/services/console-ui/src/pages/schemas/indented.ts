@@ -1,8 +1,6 @@
 import type { SchemaContent } from "@moldau/console-api";
 import { jsonTokens } from "../../text/layout";
 
-export const languages: Record<string, string> = { AVRO: "Avro", PROTOBUF: "Protobuf", JSON: "JSON Schema" };
-
 /** A registry stores JSON without white space. */
 export function indented({ type, text }: Pick<SchemaContent, "type" | "text">): string {
   return type === "PROTOBUF"

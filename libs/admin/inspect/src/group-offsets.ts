@@ -1,10 +1,14 @@
 import type { Admin } from "@moldau/client";
-import { shareGroupOf, streamsGroupOf, type TopicPartition } from "@moldau/inspect";
+import type { TopicPartition } from "@moldau/health";
+import { shareGroupOf } from "./queue";
+import { streamsGroupOf } from "./streams-group";
 
 type Position = TopicPartition & { offset: number };
 
 /** The offsets of a group: the start offsets of a share group, and the committed offsets of any other group. */
 export interface GroupOffsets {
+  groupId: string;
+  isShare: boolean;
   state: string;
   members: number;
   read(): Promise<Position[]>;
@@ -13,13 +17,18 @@ export interface GroupOffsets {
 }
 
 /** A group that does not exist is a consumer group, unless `isShare` is set. */
-export async function offsetsOfGroup(admin: Admin, groupId: string, isShare: boolean): Promise<GroupOffsets> {
+export async function offsetsOfGroup(admin: Admin, groupId: string, isShare = false): Promise<GroupOffsets> {
   const [described] = await admin.describeGroups([groupId]);
   const consumerGroup = described?.state === "Dead" ? undefined : described;
   const share = consumerGroup === undefined ? await shareGroupOf(admin, groupId) : undefined;
   const group = consumerGroup ?? share ?? (await streamsGroupOf(admin, groupId));
-  const status = { state: group?.state ?? "Dead", members: group?.members.length ?? 0 };
-  if (share === undefined && !isShare) {
+  const status = {
+    groupId,
+    isShare: isShare || share !== undefined,
+    state: group?.state ?? "Dead",
+    members: group?.members.length ?? 0,
+  };
+  if (!status.isShare) {
     return {
       ...status,
       read: async () => (await admin.committedOffsets(groupId)).filter(({ offset }) => offset >= 0),
