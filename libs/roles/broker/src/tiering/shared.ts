@@ -61,7 +61,7 @@ export interface SharedTiering {
 export interface TieringOptions {
   readonly openStore?: StoreOpener;
   readonly sizes?: TieringSizes;
-  /** For tests in which a stop stands for a failure: it uploads nothing. */
+  /** Whether a stop uploads nothing, for tests in which it stands for a failure. */
   readonly stopsLikeCrash?: boolean;
 }
 

@@ -71,9 +71,10 @@ export class Uploader {
     const log = await this.#localLog();
     // The start of this log was deleted, because its later records replace the earlier ones. The copy is replaced to match.
     const wasPruned = isPruned(hosted) && log.logStartOffset > manifest.logStartOffset;
+    const needsNewCopy = wasPruned || isUnsealed;
     const isOutdated =
       manifest.mode === "copy" &&
-      (wasPruned || isUnsealed) &&
+      needsNewCopy &&
       !hosted.settings.tier.isCopyDisabled &&
       log.lastStableOffset >= Math.max(manifest.endOffset, isUnsealed ? log.cleanOffset : 0);
     const upload: Upload | undefined = isOutdated ? { kind: "recopy" } : nextUpload(manifest, log, circumstances);
