@@ -16,6 +16,7 @@ export const suites = {
     "java-comparison": program("verify/java-comparison/run.ts", "key stores, rules and files, read by both (JDK)"),
     "streams-comparison": program("verify/streams/run.ts", "random topologies in Kafka Streams and here (JDK)"),
     kafkajs: suite("kafkajs", "moldau/kafkajs beside kafkajs: types, random programs, faults, NestJS"),
+    listeners: suite("listeners", "what strangers get at each port, in Kafka's listener configurations (JDK)"),
   },
   "Does it survive faults and bad input?": {
     simulate: program("verify/simulation/run.ts", "whole clusters in virtual time, with faults by seed"),

@@ -54,7 +54,7 @@ export function prepareReference(say = () => undefined) {
   if (!existsSync(jars)) say(`fetching Apache Kafka ${referenceVersion} from Maven Central …`);
   const failed = fetchJars(join(here, "pom.xml"), jars);
   if (failed) return failed;
-  const programs = ["ReferenceCluster", "ConfigKeys"];
+  const programs = ["ReferenceCluster", "ReferenceNodes", "ConfigKeys"];
   const isCurrent = (name) => {
     const compiled = join(classes, `${name}.class`);
     return existsSync(compiled) && statSync(compiled).mtimeMs > statSync(join(here, `${name}.java`)).mtimeMs;

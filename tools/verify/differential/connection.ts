@@ -1,5 +1,6 @@
 // A connection with one request at a time and raw frames, to observe how a broker handles any bytes.
 import { connect, type Socket } from "node:net";
+import { connect as connectTls, type SecureContext } from "node:tls";
 
 /** The result: a frame after its length, a closed connection, or no answer in time. */
 export type Outcome = { frame: Buffer } | { closed: true } | { silent: true };
@@ -12,6 +13,8 @@ export interface ConnectionOptions {
   readonly login?: (send: Send) => Promise<void>;
   /** The client's address, if it is not the usual one. */
   readonly localAddress?: string;
+  /** Connects with TLS. */
+  readonly secureContext?: SecureContext | undefined;
 }
 
 const silenceMs = 10_000;
@@ -63,13 +66,15 @@ export class Connection {
   private async open(): Promise<Socket> {
     if (this.socket !== undefined && !this.socket.destroyed) return this.socket;
     const colon = this.address.lastIndexOf(":");
-    const { login, localAddress } = this.options;
-    const socket = connect({
+    const { login, localAddress, secureContext } = this.options;
+    const target = {
       host: this.address.slice(0, colon),
       port: Number(this.address.slice(colon + 1)),
       ...(localAddress === undefined ? {} : { localAddress }),
-    });
-    await new Promise<void>((resolve, reject) => socket.once("connect", resolve).once("error", reject));
+    };
+    const socket = secureContext ? connectTls({ ...target, secureContext }) : connect(target);
+    const connected = secureContext ? "secureConnect" : "connect";
+    await new Promise<void>((resolve, reject) => socket.once(connected, resolve).once("error", reject));
     socket.on("error", () => undefined);
     this.socket = socket.setNoDelay(true);
     await login?.((bytes) => this.exchange(socket, bytes));
