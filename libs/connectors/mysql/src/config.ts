@@ -6,7 +6,14 @@ export type Flavor = "mysql" | "mariadb";
 
 export const mysqlConfig = {
   "database.hostname": { type: "string", required: true, documentation: "The host name or address of the server." },
-  "database.port": { type: "int", default: 3306, min: 1, max: 65535, documentation: "The port of the server." },
+  "database.port": {
+    type: "int",
+    default: 3306,
+    min: 1,
+    max: 65535,
+    importance: "high",
+    documentation: "The port of the server.",
+  },
   "database.user": {
     type: "string",
     required: true,

@@ -9,7 +9,14 @@ export const postgresConfig = {
     check: (host) => (/^[\w.:%-]+$/.test(host) ? undefined : "The value must be one host name or IP address."),
     documentation: "The host name or IP address of the server. A connection pooler cannot relay replication.",
   },
-  "database.port": { type: "int", default: 5432, min: 1, max: 65_535, documentation: "The port of the server." },
+  "database.port": {
+    type: "int",
+    default: 5432,
+    min: 1,
+    max: 65_535,
+    importance: "high",
+    documentation: "The port of the server.",
+  },
   "database.user": {
     type: "string",
     required: true,

@@ -42,7 +42,7 @@ export async function checkDatabase(tester: Tester): Promise<void> {
     await tester.look("capture wrong password");
     await fieldOf(tester, "database.password").fill(postgres.password);
     await tester.press("Dry run");
-    await tester.sees("Ada", tester.dialog);
+    await tester.sees(/Ada/, tester.dialog);
     await tester.press("Close");
     assert.deepEqual(await postgres.query("SELECT slot_name FROM pg_replication_slots"), []);
   });
