@@ -63,14 +63,14 @@ export async function checkDatabase(tester: Tester): Promise<void> {
   await tester.check("a capture shows an outage of its database, and its end", async () => {
     await postgres.kill();
     await tester.open(cluster, "connectors/erp");
-    await tester.sees(/^stuck$/, facts);
-    await tester.sees(/keeps retrying/);
+    await tester.seesFacts({ State: "failed", "Tables in sync": "0 of 1" });
+    await tester.sees(/The connection to PostgreSQL .* failed/, page.getByRole("region", { name: "Last error" }));
     await tester.look("capture outage");
     await tester.open(cluster, "connectors");
-    await tester.sees(/^stuck$/, tester.rows);
+    await tester.sees(/^failed$/, tester.rows);
     await postgres.restart();
     await captures("Dora");
     await tester.open(cluster, "connectors/erp");
-    await facts.getByText("stuck").waitFor({ state: "detached" });
+    await tester.seesFacts({ State: "running", "Tables in sync": "1 of 1" });
   });
 }

@@ -48,7 +48,7 @@ export const connectorReads: Readers<"connectors" | "connector"> = {
         ...figuresOf(figures.get(id)),
       })),
       topics: used?.[name]?.topics.slice(0, TOPICS_MAX) ?? [],
-      tables: status.tables,
+      tables: tablesOf(status),
       config: info.config,
     };
   },
@@ -63,6 +63,12 @@ function absentOn(status: number): (error: unknown) => undefined {
 
 function failureOf({ connector, tasks }: Status): StatusEntry | undefined {
   return [connector, ...tasks].find(({ state }) => state === "FAILED");
+}
+
+/** The worker keeps each table's last state, but a connector that does not run cannot know whether a table is still in sync. */
+function tablesOf(status: Status): Status["tables"] {
+  if ((failureOf(status) ?? status.connector).state === "RUNNING") return status.tables;
+  return status.tables?.map((table) => (table.state === "IN_SYNC" ? { ...table, state: "NOT_FOLLOWED" } : table));
 }
 
 function rowOf({ status, info, statistics }: Overview): ConnectorRow {
