@@ -36,6 +36,16 @@ describe("files", () => {
   it.each([
     ["authoriser.class.name", "did you mean authorizer.class.name?"],
     ["authorizer.class", "did you mean authorizer.class.name?"],
+    ["kafka.authorizer.class.name", "did you mean authorizer.class.name?"],
+    ["kafka.authoriser.class", "did you mean authorizer.class.name?"],
+    ["broker.authorizer.class.name", "did you mean authorizer.class.name?"],
+    ["kafka.create.topic.policy.class.name", "did you mean create.topic.policy.class.name?"],
+    ["kafka.listener.name.client.ssl.client.auth", "did you mean listener.name.client.ssl.client.auth?"],
+    ["kafka.ssl.client.authentication", "did you mean ssl.client.authentication?"],
+    ["ssl.client.authentication", "with ssl.client.auth"],
+    ["listener.name.client.ssl.client.authentication", "with ssl.client.auth"],
+    ["ssl.need.client.auth", "with ssl.client.auth"],
+    ["ssl.client.auth.required", "with ssl.client.auth"],
     ["remote.log.storage.system.enabled", "did you mean remote.log.storage.system.enable?"],
     ["create.topics.policy.class.name", "did you mean create.topic.policy.class.name?"],
     ["listener.name.client.ssl.client.auht", "did you mean listener.name.client.ssl.client.auth?"],
@@ -51,6 +61,11 @@ describe("files", () => {
       ...variables.map((prefix) => ({ env: { [prefix + variable]: "x" } })),
     ])
       expect(refusal(sources)).toContain(hint);
+  });
+
+  it("starts with another program's key for client certificates if that key requests none", () => {
+    const config = loadConfig({ file: file("shared.properties", "ssl.client.authentication=NONE\n") });
+    expect(config.warnings()).toEqual([expect.stringContaining("ssl.client.authentication has no effect")]);
   });
 
   it("lets a config provider read a variable that resembles a key", () => {

@@ -1,13 +1,15 @@
 // Judges the keys that have no definition. Most are harmless, because Kafka's files also contain keys of plug-ins, vendors and
 // older versions. A misspelling is not: the setting that the user has asked for, such as an authorizer, would be missing.
 import { misspelledKey, nearestName, unknownOwnKeyText } from "@moldau/base";
-import { brokerConfigDefinitions, judgementOf, topicConfigDefinitions } from "@moldau/config-keys";
+import { brokerConfigDefinitions, brokerDefinitionOf, judgementOf, topicConfigDefinitions } from "@moldau/config-keys";
 
 const LISTENER = "listener.name";
 /** These keys are rejected, so they have no definition. */
 const POLICY_KEYS = ["create.topic.policy.class.name", "alter.config.policy.class.name"];
-/** Without this key a cluster is open, so it is also recognized with a wrong or a missing word. */
-const LIKE_AUTHORIZER = /^authori[sz](?:er|ation)\.(?:class|name|class\.name)$/;
+/** Without this key a cluster is open, so it is also recognized with a wrong, a missing or a further word. */
+const LIKE_AUTHORIZER = /^(?:(?:acl|broker|security|server)\.)?authori[sz](?:er|ation)\.(?:class|name|class\.name)$/;
+/** Charts and applications put this before Kafka's keys, and users copy it from there. */
+const PRODUCT = "kafka.";
 
 /** Why a key without a definition prevents the start; undefined if it does not. */
 export function fatalKeyProblem(key: string): string | undefined {
@@ -26,6 +28,12 @@ export function unknownKeyWarning(key: string): string {
 
 /** The key that `key` misspells, also with the prefix of a listener and a mechanism. Undefined for a correct or an unrelated key. */
 export function meantKey(key: string): string | undefined {
+  if (key.startsWith(PRODUCT) && judgementOf(key, "") === undefined) {
+    const rest = key.slice(PRODUCT.length);
+    const isKnown = brokerDefinitionOf(rest) !== undefined || judgementOf(rest, "true")?.kind === "refused";
+    const meant = isKnown ? rest : meantKey(rest);
+    if (meant !== undefined) return meant;
+  }
   const parts = key.split(".");
   const prefix = parts.slice(0, 2).join(".");
   if (prefix !== LISTENER && misspelledKey(prefix, [LISTENER]) === undefined) return meantPlainKey(key);

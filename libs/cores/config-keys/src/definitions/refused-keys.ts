@@ -52,6 +52,13 @@ const rules: readonly Rule[] = [
     asks: any,
     reason: `${plugins}; declare the rules with moldau policy set`,
   },
+  {
+    // Confluent's HTTP services and other servers have such keys, so the name alone does not prove a mistake.
+    keys: /^((broker|server)\.)?(ssl|tls)\.((need|require)\.)?client[.-]?auth[a-z]*(\.(enabled?|mode|required))?$/,
+    unknown: true,
+    asks: (value) => !/^(none|false|)$/i.test(value),
+    reason: "a node requests the certificates of clients with ssl.client.auth",
+  },
   { keys: /^client\.quota\.callback\.class$/, asks: any, reason: plugins },
   { keys: /^kafka\.metrics\./, reason: metrics },
   ...Object.entries(pluginKeys).map(([key, own]) => ({
@@ -94,7 +101,6 @@ const rules: readonly Rule[] = [
 export function judgementOf(key: string, value: string): KeyHandling | undefined {
   const rule = rules.find(({ keys }) => keys.test(key));
   if (rule === undefined) return undefined;
-  if (rule.unknown) return { kind: "unknown", reason: rule.reason };
-  const kind = rule.asks?.(value.trim()) ? "refused" : "idle";
-  return { kind, reason: rule.reason };
+  if (rule.asks?.(value.trim())) return { kind: "refused", reason: rule.reason };
+  return { kind: rule.unknown ? "unknown" : "idle", reason: rule.reason };
 }
