@@ -107,6 +107,17 @@ it("writes valid and private folders for names and addresses, also on shared hos
   expect(secrets.filter((name) => statSync(join(directory, name)).mode & 0o077)).toEqual([]);
 });
 
+it.each([
+  ["super.users", "User:ops", "User:admin;User:ops"],
+  ["super.users", "User:CN=a,O=b; User:admin", "User:admin;User:CN=a,O=b"],
+  ["super.users", "", "User:admin"],
+  ["sasl.enabled.mechanisms", "SCRAM-SHA-256", "SCRAM-SHA-512,SCRAM-SHA-256"],
+])("keeps the administrator's access with -o %s=%s", async (key, value, written) => {
+  await init(`${SMALL} -o`, `${key}=${value}`);
+  expect(settingsOf("controller-101")[key]).toBe(written);
+  expect(settingsIn(savedProfile())["sasl.mechanism"]).toBe("SCRAM-SHA-512");
+});
+
 it("adds nodes without changing the existing ones, and keeps the user's changes", async () => {
   await init(`${SMALL} -o log.retention.hours=24`);
   writeFileSync(savedProfile(), "sasl.jaas.config=changed\n", { flag: "a" });
@@ -181,6 +192,12 @@ it.each([
   ["--controllers , --brokers a", "--controllers has no host"],
   [`${SMALL} --profile ../x`, "cannot name a profile"],
   [`${SMALL} -o log.retention.hour=1`, "did you mean log.retention.hours"],
+  ...[
+    "default.replication.factor",
+    "offsets.topic.replication.factor",
+    "min.insync.replicas",
+    "transaction.state.log.min.isr",
+  ].map((key) => [`${SMALL} -o ${key}=4`, "needs 4 brokers, but --brokers has 3"]),
   [`${SMALL} -o broker.rack=a`, "add it to node.properties"],
   [`${SMALL} -o moldau.mirror.encryption.key=${"k".repeat(44)}`, "moldau.mirror.encryption.key"],
 ])("rejects %s, and writes nothing", async (line, message) => {

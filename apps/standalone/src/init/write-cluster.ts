@@ -9,7 +9,7 @@ import { certifyKey } from "@moldau/tls";
 import { readAuthority, readCertificate, writePem } from "../cert/certificate-folder";
 import { issueInto, nodeRequest } from "../cert/issue";
 import { addFirstAccount } from "../up/secure/first-account";
-import { ADMINISTRATOR, newPassword } from "../up/secure/secured-settings";
+import { ADMINISTRATOR, keepingAdministrator, newPassword } from "../up/secure/secured-settings";
 import { savedProfileOf, writeProfiles } from "./admin-profile";
 import { ADMIN_FOLDER, type Inventory, knownNodes, readInventory, writeInventory } from "./cluster-folder";
 import {
@@ -92,8 +92,9 @@ function settingsOfNew({ folder, settings }: InitRequest, nodes: readonly Planne
   }
   if (existsSync(folder) && readdirSync(folder).length > 0)
     throw new UsageError(`${folder} is not empty, and has no cluster of moldau init; choose another folder with --dir`);
-  const all = new Map([...clusterSettings(nodes, clusterId), ...settings]);
+  const all = new Map([...clusterSettings(nodes, clusterId), ...keepingAdministrator(settings)]);
   loadConfig({ overrides: all });
+  rejectMissingReplicas(settings, withRole(nodes, "broker").length);
   const own = ownSettings(nodes[0]!, nodes);
   for (const key of settings.keys()) {
     const { roles } = readersOf(key);
@@ -104,6 +105,16 @@ function settingsOfNew({ folder, settings }: InitRequest, nodes: readonly Planne
     );
   }
   return all;
+}
+
+/** Topics, groups or transactions would fail only at their first use, after the folders have been copied to the hosts. */
+function rejectMissingReplicas(settings: Settings, brokers: number): void {
+  for (const [key, value] of settings) {
+    if (/(replication\.factor|min\.isr|min\.insync\.replicas)$/.test(key) && Number(value) > brokers)
+      throw new UsageError(
+        `-o ${key}=${value} needs ${value} brokers, but --brokers has ${brokers}; add hosts, or lower the value`,
+      );
+  }
 }
 
 /** The controllers pass these on as their ACL policy. */
