@@ -7,7 +7,8 @@ import { type Command, Option } from "commander";
 import { CliError, examples, hasCode, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import { guardingGroupOf, type TenantDescription, type TenantImpact, workloadIdOf } from "@moldau/extensions";
 import { addLimitOptions, limitChangesOf, type LimitOptions, tenantRows, tenantText } from "../tenants/tenant-limits";
-import { noteImpact } from "../tenants/tenant-impact";
+import { lostPermissions } from "../tenants/lost-permissions";
+import { noteImpact, noteLostPermissions } from "../tenants/tenant-impact";
 
 export function tenantCommands(program: Command, session: Session): void {
   const parent = program
@@ -111,15 +112,24 @@ async function assign(
 ): Promise<void> {
   const { admin: isAdmin = false, adoptUsers, dryRun } = options;
   const principal = principalOf(user);
-  const impact = await session.withAdmin(async (admin) => {
+  const { impact, lost } = await session.withAdmin(async (admin) => {
     const impact = await admin.previewTenantChange({ action: "assign", name, principal, admin: isAdmin, adoptUsers });
     await noteImpact(session, impact);
+    const lost = await lostPermissions(admin, { name, principal });
+    await noteLostPermissions(session, principal, lost);
     if (impact?.clients.length && !adoptUsers) rejectLostTopics(principal, impact, await existing(admin, name));
     if (!dryRun) await admin.assignTenantUser(name, principal, { admin: isAdmin, adoptUsers });
-    return impact;
+    return { impact, lost };
   });
   await session.print({
-    data: { tenant: name, principal, admin: isAdmin, ...(dryRun && { dryRun }), ...affected(impact) },
+    data: {
+      tenant: name,
+      principal,
+      admin: isAdmin,
+      ...(dryRun && { dryRun }),
+      ...affected(impact),
+      ...(lost.length > 0 && { lostPermissions: lost }),
+    },
     text: () =>
       `${principal} ${dryRun ? "would be" : "is"} ${isAdmin ? "an administrator" : "a user"} of tenant ${name}`,
   });

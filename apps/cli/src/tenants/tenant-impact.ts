@@ -22,6 +22,12 @@ export async function noteImpact(session: Session, impact: TenantImpact | undefi
     await warn(session, "warning: not all gateways have reported their clients, so further clients may be affected");
 }
 
+export async function noteLostPermissions(session: Session, principal: string, lost: readonly string[]): Promise<void> {
+  if (lost.length === 0) return;
+  const heading = `warning: outside the tenant, these permissions for all users no longer apply to ${printable(principal)}:`;
+  await noteList(session, heading, lost);
+}
+
 async function noteList(session: Session, heading: string, items: readonly string[]): Promise<void> {
   await warn(session, heading);
   for (const item of items.slice(0, LISTED_MAX)) await warn(session, `  ${printable(item)}`);

@@ -94,14 +94,14 @@ const LOGIN = {
   "sasl.jaas.config": `ScramLoginModule required username="${ROOT.username}" password="${ROOT.password}";`,
 };
 
-function moldau({ cluster }: Site, line: string): Promise<{ status: unknown; output: string }> {
+function moldau({ cluster }: Site, line: string): Promise<{ status: unknown; output: string; notes: string }> {
   const lines = Object.entries(LOGIN).map(([key, value]) => `${key}=${value}\n`);
   writeFileSync(join(folder, "root.properties"), lines.join(""));
   const args = [launcher, ...line.split(" "), "--command-config", "root.properties"];
   const options = { cwd: folder, env: { MOLDAU_BOOTSTRAP: cluster.bootstrap.join() } };
   return new Promise((resolve) =>
     execFile(process.execPath, args, options, (error, out, err) =>
-      resolve({ status: error === null ? 0 : error.code, output: out + (error === null ? "" : err) }),
+      resolve({ status: error === null ? 0 : error.code, output: out + (error === null ? "" : err), notes: err }),
     ),
   );
 }
@@ -147,6 +147,21 @@ async function expectConfined(site: Site): Promise<void> {
     code: KafkaError.CLUSTER_AUTHORIZATION_FAILED,
   });
 }
+
+it("prints the permissions for all users that an idle user loses by its assignment", async () => {
+  const site = await start();
+  await site.admin.createTenant("shop");
+  await run(site, "acl add --user * --topic orders --topic shop.news --allow read");
+  await run(site, "acl add --user * --topic secrets --deny read");
+  expect(await moldau(site, "tenant assign shop bob")).toMatchObject({
+    status: 0,
+    notes:
+      "warning: outside the tenant, these permissions for all users no longer apply to User:bob:\n  read on topic orders\n",
+  });
+  // A member has nothing more to lose.
+  expect(await moldau(site, "tenant assign shop bob --admin")).toMatchObject({ status: 0, notes: "" });
+  await stop(site);
+});
 
 it("applies, compares and prunes them", async () => {
   origin = await start(BUCKET);
