@@ -7,8 +7,8 @@ import { formatAddress, formatProperties } from "@moldau/base";
 import { nodeCertificateFiles, UsageError } from "@moldau/host";
 import { scramLogin } from "../up/secure/client-files";
 import { ADMINISTRATOR } from "../up/secure/secured-settings";
-import { ADMIN_FOLDER, type Inventory, knownNodes, writePrivate } from "./cluster-folder";
-import { CLIENT_PORT, type PlannedNode, ROLES, withRole } from "./plan-nodes";
+import { ADMIN_FOLDER, type Inventory, writePrivate } from "./cluster-folder";
+import { clientPortOf, knownNodes, type PlannedNode, ROLES, withRole } from "./plan-nodes";
 
 const BOOTSTRAP = "bootstrap.servers";
 const CLUSTER_ID = "moldau.cluster.id";
@@ -29,13 +29,18 @@ export function savedProfileOf({ profile, clusterId }: Pick<Inventory, "profile"
 
 /**
  * Writes the current addresses and certificates into both copies of the profile. The user's changes stay, such as a password or
- * the address of a load balancer. `password` is that of a new cluster.
+ * the address of a load balancer. `password` is that of a new cluster. `former` are the nodes as the previous run knew them, whose
+ * addresses are not changes of the user.
  */
-export function writeProfiles(folder: string, inventory: Inventory, password?: string): void {
-  const { current } = knownNodes(folder, inventory.nodes);
+export function writeProfiles(
+  folder: string,
+  inventory: Inventory,
+  { password, former = [] }: { password?: string | undefined; former?: readonly PlannedNode[] | undefined } = {},
+): void {
+  const { current } = knownNodes(inventory.nodes);
   const pem = (name: string) => readFileSync(join(folder, ADMIN_FOLDER, name), "utf8");
   const gatewaysOf = (nodes: readonly PlannedNode[]) =>
-    withRole(nodes, "gateway").map(({ host }) => formatAddress(host, CLIENT_PORT));
+    withRole(nodes, "gateway").map((node) => formatAddress(node.host, clientPortOf(node)));
   // `moldau trace` asks the first node that responds, and a controller does not ask the other nodes for their spans.
   const adminPorts = ROLES.toReversed()
     .flatMap((role) => withRole(current, role))
@@ -57,7 +62,7 @@ export function writeProfiles(folder: string, inventory: Inventory, password?: s
     const source = existsSync(path) ? path : existing;
     const settings = new Map(source === undefined ? [] : settingsIn(source));
     const servers = settings.get(BOOTSTRAP)?.split(",") ?? [];
-    if (servers.every((server) => gatewaysOf(inventory.nodes).includes(server)))
+    if (servers.every((server) => gatewaysOf([...former, ...inventory.nodes]).includes(server)))
       settings.set(BOOTSTRAP, gatewaysOf(current).join());
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
     writePrivate(path, formatProperties(new Map([...settings, ...generated])));

@@ -2,9 +2,9 @@
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "@moldau/host";
-import type { KnownNodes, PlannedNode } from "./plan-nodes";
+import type { PlannedNode } from "./plan-nodes";
 
-const INVENTORY_FILE = "cluster.json";
+export const INVENTORY_FILE = "cluster.json";
 /** The subfolder with the administrator's profile, and with the certificate for the admin ports. */
 export const ADMIN_FOLDER = "admin";
 
@@ -15,7 +15,7 @@ export interface Inventory {
   readonly profile?: string | undefined;
   /** The further names in the certificates of the gateways. */
   readonly names: readonly string[];
-  /** All nodes that the command has created, also those whose folders were deleted. */
+  /** All nodes that the command has created, also the removed ones. */
   readonly nodes: readonly PlannedNode[];
 }
 
@@ -35,13 +35,6 @@ export function readInventory(folder: string): Inventory | undefined {
 
 export function writeInventory(folder: string, inventory: Inventory): void {
   writePrivate(join(folder, INVENTORY_FILE), `${JSON.stringify(inventory, null, 2)}\n`);
-}
-
-export function knownNodes(folder: string, nodes: readonly PlannedNode[]): KnownNodes {
-  const { current = [], removed = [] } = Object.groupBy(nodes, ({ name }) =>
-    existsSync(join(folder, name)) ? "current" : "removed",
-  );
-  return { current, removed };
 }
 
 /** Replaces a file atomically with one that only its owner may read. */

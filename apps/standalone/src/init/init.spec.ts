@@ -47,6 +47,8 @@ async function init(line: string, ...more: string[]): Promise<string> {
 const SMALL = "--controllers a --brokers a b c --coordinators b --gateways c";
 const settingsIn = (...path: string[]) => Object.fromEntries(parseProperties(readFileSync(join(...path), "utf8")));
 const settingsOf = (node: string) => settingsIn(folder, node, "node.properties");
+const edit = (file: string, before: string, after: string) =>
+  writeFileSync(join(folder, file), readFileSync(join(folder, file), "utf8").replaceAll(before, after));
 const savedProfile = () => join(directory, "config/moldau/profiles/shop.properties");
 const filesIn = (root: string) =>
   Object.fromEntries(
@@ -143,9 +145,43 @@ it("adds nodes without changing the existing ones, and keeps the user's changes"
   });
 });
 
-it("forgets a node whose folder is deleted, and never reuses its id", async () => {
+it("keeps a node whose folder was moved to its host", async () => {
   await init(SMALL);
-  rmSync(join(folder, "broker-3"), { recursive: true });
+  rmSync(join(folder, "gateway-1"), { recursive: true });
+  expect(await init(SMALL)).toMatch(/No node was added[^]*no folder here.*: gateway-1\./);
+  expect(await init("--gateways d --coordinators c")).toMatch(/coordinator-2 +c +19094 +9646/);
+  await certCommand(["renew", "--dir", folder]);
+  expect(settingsIn(savedProfile())).toMatchObject({
+    "bootstrap.servers": "c:9092,d:9092",
+    "moldau.admin.servers": expect.stringMatching(/^c:9645,d:9644,/) as string,
+  });
+  await expect(init("--names kafka.example")).rejects.toThrow("copy that folder back from c");
+});
+
+it("gives the profile and new nodes the ports that the user has edited, also after the folder is moved", async () => {
+  await init(SMALL);
+  edit("controller-101/node.properties", ":19092", ":7000");
+  edit("gateway-1/node.properties", ":9645", ":7001");
+  edit("gateway-1/node.properties", ":9092", ":7100");
+  expect(await init("")).toMatch(/gateway-1 +c +19093 +7001 +7100-7103\n/);
+  expect(settingsIn(savedProfile())["bootstrap.servers"]).toBe("c:7100");
+  edit("gateway-1/node.properties", "//:7100", "//:7200");
+  edit("gateway-1/node.properties", "//c:7100", "//kafka.example:443");
+  await init("");
+  rmSync(join(folder, "gateway-1"), { recursive: true });
+  await init("--gateways d");
+  expect(settingsOf("gateway-2")["controller.quorum.bootstrap.servers"]).toBe("a:7000");
+  for (const profile of [savedProfile(), join(folder, "admin/client.properties")]) {
+    expect(settingsIn(profile)).toMatchObject({
+      "bootstrap.servers": "c:7200,d:9092",
+      "moldau.admin.servers": expect.stringMatching(/^c:7001,d:9644,/) as string,
+    });
+  }
+});
+
+it("forgets a node that is marked as removed, and never reuses its id", async () => {
+  await init(SMALL);
+  edit("cluster.json", '"broker-3",', '"broker-3", "isRemoved": true,');
   await init("");
   expect(settingsIn(savedProfile())["moldau.admin.servers"]).toBe("c:9645,b:9645,a:9645,b:9644,a:9644");
   expect(await init("--brokers c")).toMatch(/broker-4 +c +19092/);

@@ -20,16 +20,27 @@ export interface PlannedNode {
   readonly nodeId?: number;
   readonly rpcPort: number;
   readonly adminPort: number;
+  /** The port in a gateway's file, once the command has read it. */
+  readonly clientPort?: number;
+  /** The user sets this in the inventory. A missing folder does not tell it, because users move folders to their hosts. */
+  readonly isRemoved?: boolean;
 }
 
 export interface KnownNodes {
   readonly current: readonly PlannedNode[];
-  /** The nodes whose folders were deleted. Their names and ids are not used again, because their certificates are still valid. */
+  /** The names and ids of these nodes are not used again, because their certificates are still valid. */
   readonly removed: readonly PlannedNode[];
 }
 
 export const withRole = (nodes: readonly PlannedNode[], role: RoleName): PlannedNode[] =>
   nodes.filter((node) => node.role === role);
+
+export const clientPortOf = (gateway: PlannedNode): number => gateway.clientPort ?? CLIENT_PORT;
+
+export function knownNodes(nodes: readonly PlannedNode[]): KnownNodes {
+  const { current = [], removed = [] } = Object.groupBy(nodes, ({ isRemoved }) => (isRemoved ? "removed" : "current"));
+  return { current, removed };
+}
 
 /** Returns a node for each wanted role of a host that does not have it yet. @throws UsageError */
 export function planNodes(
@@ -46,8 +57,9 @@ export function planNodes(
       const number = hasId
         ? firstFree(role === "controller" ? FIRST_CONTROLLER_ID : 1, (id) => all.some(({ nodeId }) => nodeId === id))
         : withRole(all, role).length + 1;
-      const rpcPort = firstFree(FIRST_PORTS.rpc, (port) => neighbors.some((node) => node.rpcPort === port));
-      const adminPort = FIRST_PORTS.admin + rpcPort - FIRST_PORTS.rpc;
+      const isTaken = (port: number) => neighbors.some((node) => node.rpcPort === port || node.adminPort === port);
+      const rpcPort = firstFree(FIRST_PORTS.rpc, isTaken);
+      const adminPort = firstFree(FIRST_PORTS.admin, isTaken);
       nodes.push({ name: `${role}-${number}`, role, host, ...(hasId && { nodeId: number }), rpcPort, adminPort });
     }
   }

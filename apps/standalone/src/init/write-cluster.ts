@@ -11,7 +11,8 @@ import { issueInto, nodeRequest } from "../cert/issue";
 import { addFirstAccount } from "../up/secure/first-account";
 import { ADMINISTRATOR, keepingAdministrator, newPassword } from "../up/secure/secured-settings";
 import { savedProfileOf, writeProfiles } from "./admin-profile";
-import { ADMIN_FOLDER, type Inventory, knownNodes, readInventory, writeInventory } from "./cluster-folder";
+import { ADMIN_FOLDER, type Inventory, readInventory, writeInventory } from "./cluster-folder";
+import { withEditedPorts } from "./edited-ports";
 import {
   clusterSettings,
   configurationText,
@@ -21,7 +22,7 @@ import {
   unitName,
   unitText,
 } from "./node-files";
-import { type PlannedNode, planNodes, ROLES, withRole } from "./plan-nodes";
+import { knownNodes, type PlannedNode, planNodes, ROLES, withRole } from "./plan-nodes";
 
 export interface InitRequest {
   readonly folder: string;
@@ -36,8 +37,10 @@ export interface InitRequest {
 export interface InitResult {
   readonly isNew: boolean;
   readonly profile: string | undefined;
-  /** All nodes that have a folder. */
+  /** All nodes that are not removed. */
   readonly nodes: readonly PlannedNode[];
+  /** The existing nodes whose folders are elsewhere. */
+  readonly absent: readonly PlannedNode[];
   readonly added: readonly PlannedNode[];
   /** The existing gateways whose certificates have gained names. */
   readonly recertified: readonly PlannedNode[];
@@ -47,7 +50,9 @@ export interface InitResult {
 export async function writeCluster(request: InitRequest): Promise<InitResult> {
   const { folder } = request;
   const before = readInventory(folder);
-  const known = knownNodes(folder, before?.nodes ?? []);
+  const existing = (before?.nodes ?? []).map((node) => withEditedPorts(folder, node));
+  const known = knownNodes(existing);
+  const absent = known.current.filter((node) => !hasFolder(folder, node));
   const added = planNodes(request.hosts, known);
   const nodes = [...known.current, ...added];
   const profile = request.profile ?? (before ? before.profile : basename(resolve(folder)));
@@ -55,12 +60,19 @@ export async function writeCluster(request: InitRequest): Promise<InitResult> {
     clusterId: before?.clusterId ?? randomUuid(systemEnvironment.random),
     profile: profile === false ? undefined : profile,
     names: [...new Set([...(before?.names ?? []), ...request.names])],
-    nodes: [...(before?.nodes ?? []), ...added],
+    nodes: [...existing, ...added],
   };
   const settings = before
     ? settingsOfExisting(request, known.current, added)
     : settingsOfNew(request, nodes, inventory.clusterId);
   savedProfileOf(inventory);
+  const hasNewNames = inventory.names.length > (before?.names.length ?? 0);
+  const recertified = hasNewNames ? withRole(known.current, "gateway") : [];
+  const lacking = recertified.find((gateway) => absent.includes(gateway));
+  if (lacking !== undefined)
+    throw new UsageError(
+      `--names changes the certificate in ${join(folder, lacking.name)}; copy that folder back from ${lacking.host}`,
+    );
 
   const password = before ? undefined : newPassword();
   mkdirSync(folder, { recursive: true });
@@ -69,18 +81,18 @@ export async function writeCluster(request: InitRequest): Promise<InitResult> {
     if (!before) chmodSync(folder, 0o700);
     for (const node of added) await writeNode(folder, node, { inventory, nodes, settings });
     if (password !== undefined) await writeAdministrator(folder, inventory, password);
-    writeProfiles(folder, inventory, password);
+    writeProfiles(folder, inventory, { password, former: before?.nodes });
   } catch (error) {
     for (const name of readdirSync(folder))
       if (!entries.includes(name)) rmSync(join(folder, name), { recursive: true, force: true });
     throw error;
   }
-  const hasNewNames = inventory.names.length > (before?.names.length ?? 0);
-  const recertified = hasNewNames ? withRole(known.current, "gateway") : [];
   for (const gateway of recertified) recertify(folder, gateway, inventory);
   writeInventory(folder, inventory);
-  return { isNew: !before, profile: inventory.profile, nodes, added, recertified };
+  return { isNew: !before, profile: inventory.profile, nodes, absent, added, recertified };
 }
+
+const hasFolder = (folder: string, { name }: PlannedNode): boolean => existsSync(join(folder, name));
 
 function settingsOfNew({ folder, settings }: InitRequest, nodes: readonly PlannedNode[], clusterId: string): Settings {
   const missing = ROLES.filter((role) => withRole(nodes, role).length === 0).map((role) => `--${role}s`);
@@ -132,13 +144,11 @@ function settingsOfExisting(
     );
   // Without its key, issuing a certificate would create a second CA.
   readAuthority(folder);
-  const [controller] = withRole(current, "controller");
-  const lacksGateway = withRole([...current, ...added], "gateway").length === 0;
-  if (controller === undefined || lacksGateway) {
-    throw new UsageError(
-      `${folder} has no folder of a ${controller ? "gateway" : "controller"}; copy it back from its host, without its data`,
-    );
-  }
+  const controller = withRole(current, "controller").find((node) => hasFolder(folder, node));
+  if (controller === undefined)
+    throw new UsageError(`${folder} has no folder of a controller; copy it back from its host, without its data`);
+  if (withRole([...current, ...added], "gateway").length === 0)
+    throw new UsageError(`all gateways of ${folder} are removed; add one with --gateways`);
   const taken = added.map(({ name }) => join(folder, name)).find((path) => existsSync(path));
   if (taken !== undefined) throw new UsageError(`${taken} exists, but is not a node of this cluster; move it away`);
   const own = ownSettings(controller, current);
