@@ -2,8 +2,10 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { backUp, restore } from "@moldau/backup";
 import { createAdmin } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
+import { directoryStore } from "@moldau/object-store";
 import { startCluster } from "@moldau/testkit";
 
 const root = mkdtempSync(join(tmpdir(), "moldau-bucket-"));
@@ -42,4 +44,19 @@ it("enforces restored ACLs although the new cluster's configuration has no autho
   };
   await expectTopics({}, []);
   await expectTopics(superUser, ["payroll"]);
+});
+
+it("restores the backup of a cluster that denies by default to an open one only without ACLs", async () => {
+  const store = directoryStore(join(root, "backup"));
+  await using closed = await startCluster({ config: { ...authorizer, ...superUser } });
+  await closed.createTopics({ payroll: { records: ["salary"] } });
+  await backUp(store, { client: closed.client });
+  for (const config of [{}, { ...authorizer, "allow.everyone.if.no.acl.found": "true" }]) {
+    await using open = await startCluster({ config });
+    const { client } = open;
+    for (const selection of [{}, { prefix: "old." }])
+      await expect(restore(store, { client, ...selection })).rejects.toThrow("every client could read them here");
+    await restore(store, { client, without: ["acls"] });
+    await open.waitForRecords("payroll", 1);
+  }
 });

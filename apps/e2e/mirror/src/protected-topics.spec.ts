@@ -73,3 +73,47 @@ it("a cluster that opens topics without ACLs gets the ACLs before the topic", as
   await until(async () => (await topicsOf(here)).includes("payments"));
   expect(await here.describeAcls({ resourceName: "payments" })).toHaveLength(1);
 });
+
+describe("a topic without ACLs, and a cluster that opens such topics", () => {
+  const OPEN = { ...AUTHORIZER, ...SYNC, "allow.everyone.if.no.acl.found": "true" };
+  const mirrorOf = ({ bootstrap }: TestCluster, here: Admin, topics: string[]) =>
+    here.mirror({
+      action: "create",
+      name: "old",
+      source: { bootstrap: [...bootstrap], properties: {} },
+      options: { topics, groups: [], schemaTopic: null },
+    });
+  const messagesOf = async (here: Admin) =>
+    (await here.mirror({ action: "describe" })).mirrors[0]!.notes.map(({ message }) => message).join("\n");
+
+  it("stays closed if the source denies by default", async () => {
+    const config = { ...AUTHORIZER, "super.users": "User:ANONYMOUS" };
+    await using closed = await startCluster({ config, offsetsTopic: false });
+    await using target = await startCluster({ config: OPEN, offsetsTopic: false });
+    await using atSource = createAdmin(closed.client);
+    await using here = createAdmin(target.client);
+    await closed.createTopics({ payroll: {} });
+    await expect(mirrorOf(closed, here, ["pay*"])).rejects.toThrow(/every client could read these topics.*: payroll/);
+
+    const acl = allow("ANONYMOUS", "topic", "payroll");
+    await atSource.createAcls([acl]);
+    await eventually(() => mirrorOf(closed, here, ["pay*"]));
+    await until(async () => (await topicsOf(here)).includes("payroll"));
+    await closed.createTopics({ payments: {} });
+    await eventually(async () => expect(await messagesOf(here)).toMatch(/payments .*every client could read it/));
+    expect(await topicsOf(here)).toEqual(["payroll"]);
+
+    await atSource.deleteAcls([acl]);
+    await eventually(async () => expect(await messagesOf(here)).toMatch(/could read these topics.*: payroll/));
+    expect(await here.describeAcls()).toEqual([acl]);
+  });
+
+  it("is copied if the source allows everyone too", async () => {
+    await using open = await startCluster({ config: OPEN, offsetsTopic: false });
+    await using target = await startCluster({ config: OPEN, offsetsTopic: false });
+    await using here = createAdmin(target.client);
+    await open.createTopics({ news: { records: ["headline"] } });
+    await mirrorOf(open, here, ["news"]);
+    await target.waitForRecords("news", 1);
+  });
+});

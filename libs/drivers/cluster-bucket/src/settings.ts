@@ -21,6 +21,8 @@ export interface BucketSettings {
   /** The brokers of a restored cluster. Empty: the same as in the former cluster. */
   readonly brokers: readonly NodeId[];
   readonly hasAuthorizer: boolean;
+  /** The value of `allow.everyone.if.no.acl.found`. */
+  readonly opensUncovered: boolean;
   /** Whether a restore skips the check for a running owner. */
   readonly isForced: boolean;
   /** Whether the store is a copy-on-write view of the bucket. */
@@ -42,6 +44,7 @@ export function bucketSettingsOf(
     skipsCredentials: restore === "without-credentials",
     brokers: config.list(BROKERS_KEY).map(Number),
     hasAuthorizer: config.string("authorizer.class.name") !== "",
+    opensUncovered: config.boolean("allow.everyone.if.no.acl.found"),
     topicDefaults: config.topicDefaults(),
     isForced: config.boolean(FORCE_KEY),
     hasOverlay: config.string(OVERLAY_KEY) !== "",

@@ -39,6 +39,7 @@ import { controllersOf, isEveryAddress, parseListeners } from "./parse-listeners
 import type { ReadinessQuery, Environment, HostContext, Role, RunningRole } from "./role";
 import { type ClusterSecurity, openClusterSecurity } from "./protection/cluster-security";
 import { isOnlyController, isSameAddress, isSecured, type NodePort } from "./protection/decide";
+import { inheritsAcls, lockedOutError } from "./protection/inherited-acls";
 import { SharedPort } from "./shared-port";
 import { StoredSettingsReport } from "./stored-settings-report";
 import { systemRandom } from "./process/system-random";
@@ -167,6 +168,8 @@ class Host implements RunningHost {
   private observer: RunningMetadataObserver | undefined;
   /** In a process without an observer: the metadata of its controller, as of the last time that it was active. */
   private controllerImage: MetadataImage | undefined;
+  /** Whether ACLs are only inherited, according to the metadata at this offset. */
+  private inheritance = { offset: -1, isInherited: false };
   private failed = false;
   /** Rejects at the first fatal error, so that no role's start waits for a role that has failed. */
   private readonly failure = Promise.withResolvers<never>();
@@ -237,6 +240,7 @@ class Host implements RunningHost {
           this.fatal(new RegistrationRefused(tooOldText("The active controller")));
       }
       if (clusterId !== "") for (const security of this.securities) security.joined(clusterId);
+      if (observer.caughtUp) this.followInheritance(observer.image);
       if (observer.caughtUp) for (const { spec } of this.nodes) this.storedSettings.check(spec, observer.image);
       for (const nodeId of lostNodes(delta)) for (const { peers } of this.nodes) peers.failCalls(nodeId);
       // The nodes of a process share their known addresses.
@@ -363,7 +367,8 @@ class Host implements RunningHost {
   /** Opens the node's ports for the roles of other processes, if it has any. */
   private async listen(node: ConfiguredNode, observer: MetadataObserver): Promise<void> {
     const { ports, calls } = node.security.protection;
-    for (const port of ports) this.servers.push(await listenForRoles(port, { ...node, observer }));
+    const listening = { ...node, observer, inheritsAcls: () => this.inheritance.isInherited };
+    for (const port of ports) this.servers.push(await listenForRoles(port, listening));
     if (ports.length > 0) registerLoad(this.options.telemetry.metrics, this.servers.slice(-ports.length));
     if (calls?.brokerPort === undefined) return;
     const { host, port } = advertisedAddress(node.spec.config, calls.brokerPort);
@@ -374,6 +379,24 @@ class Host implements RunningHost {
       const withoutBroker = this.controllerIds.filter((id) => id >= 0 && !brokers.has(id));
       node.peers.callBack(brokers.has(node.spec.nodeId) ? withoutBroker : [], serveCallback);
     });
+  }
+
+  /** Closes the ports for unauthenticated nodes when ACLs turn out to be inherited, and fails if the cluster cannot work then. */
+  private followInheritance(image: MetadataImage): void {
+    const before = this.inheritance;
+    if (image.offset <= before.offset) return;
+    this.inheritance = { offset: image.offset, isInherited: inheritsAcls(image) };
+    if (before.isInherited || !this.inheritance.isInherited) return;
+    // A peer that connected before the metadata were loaded must not receive them.
+    for (const server of this.servers) server.reviewAdmissions();
+    const having = (role: Role["name"]) =>
+      this.nodes.filter(({ spec }) => spec.roles.some(({ name }) => name === role));
+    const hasAllRoles = startOrder.every((role) => having(role).length > 0);
+    for (const { spec, security } of having("controller")) {
+      if (hasAllRoles && controllersOf(spec.config).length <= having("controller").length) continue;
+      const error = lockedOutError(spec.config, security.protection);
+      if (error !== undefined) this.fatal(error);
+    }
   }
 
   /** All nodes of the process share the observer of the first one. */
@@ -427,6 +450,7 @@ class Host implements RunningHost {
       markers: node.markers,
       sharedPorts,
       onControllerImage: (image) => {
+        this.followInheritance(image);
         if (this.observes()) return;
         this.controllerImage = image;
         this.storedSettings.check(spec, image);

@@ -44,7 +44,7 @@ export { repeatReport } from "./repeat-report";
 export type { Environment, HostContext, Role, RoleContext, RunningRole } from "./role";
 export { serverCommand, type ServerCommandOptions, splitOption } from "./process/server-command";
 export { refuseDataOfKafka } from "./kafka-data";
-export { nodeOfKafka } from "./kafka-node";
+export { isOfKafka, nodeOfKafka } from "./kafka-node";
 export { SharedPort } from "./shared-port";
 export { checkCopiedDisks, hasCopiedDisks, markOriginalDisks, type NodeDirectories } from "./copied-disks";
 export { type StopTimes, stopTimes } from "./process/stop-times";

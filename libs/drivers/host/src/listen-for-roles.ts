@@ -4,6 +4,7 @@ import type { Metrics } from "@moldau/telemetry";
 import { ListenError } from "./admin-server";
 import type { ClusterSecurity } from "./protection/cluster-security";
 import type { NodePort } from "./protection/decide";
+import { withInheritedAcls } from "./protection/inherited-acls";
 import { servicesAt } from "./protection/port-services";
 import type { SharedPort } from "./shared-port";
 
@@ -21,6 +22,7 @@ export type ListeningNode = Parameters<ClusterSecurity["gateOf"]>[1] & {
   readonly security: ClusterSecurity;
   readonly sharedPorts: readonly SharedPort[];
   readonly callbacks: Callbacks | undefined;
+  readonly inheritsAcls: () => boolean;
 };
 
 /** Opens a port of a node for the other roles. Rejects with ListenError or ConfigError. */
@@ -28,7 +30,7 @@ export async function listenForRoles(nodePort: NodePort, node: ListeningNode): P
   const { config, security, callbacks } = node;
   const { host, port } = nodePort.address;
   const others = node.sharedPorts.find((each) => each.host === host && each.port === port);
-  const gate = security.gateOf(nodePort, node);
+  const gate = withInheritedAcls(security.gateOf(nodePort, node), config, node.inheritsAcls);
   try {
     return await startRpcServer({
       host,

@@ -54,6 +54,8 @@ export interface RpcServer {
   load(): RpcLoad;
   /** Serves a controller's calls on a connection that this node has opened (`callbacks.ts`). */
   serveCallback(this: void, socket: Socket): void;
+  /** Closes the connections that the gate no longer admits, without waiting for the periodic check. */
+  reviewAdmissions(): void;
   /** Accepts no further calls, lets those in progress finish for at most `graceMs`, then closes every connection. */
   stop(graceMs: number): Promise<void>;
 }
@@ -116,6 +118,14 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   const streams = new StreamConnections(options);
   /** The connections that the gate has admitted, and that are closed if it changes its decision. */
   const admitted = new Map<Socket, Admission>();
+  const reviewAdmissions = (): void => {
+    for (const [socket, admission] of admitted) {
+      const reason = admission();
+      if (reason === undefined) continue;
+      onRefused({ by: "us", peer: peerOf(socket), reason });
+      socket.destroy();
+    }
+  };
   const admissionsOfLanes = new WeakMap<Socket, Admission>();
   const acceptStream = (socket: Socket, replicaId: NodeId, caller: Caller | undefined): void => {
     // A stream reveals and changes the same as the follower's fetches, so their rule applies.
@@ -186,12 +196,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     const pingTicks = isController ? CONTROLLER_PING_TICKS : usualPingTicks;
     // A controller probes a node after one second of silence, which leaves no time to skip a ping after traffic.
     const pinged = isController ? "all" : "quiet";
-    for (const [socket, admission] of admitted) {
-      const reason = admission();
-      if (reason === undefined) continue;
-      onRefused({ by: "us", peer: peerOf(socket), reason });
-      socket.destroy();
-    }
+    reviewAdmissions();
     connections.tick(isPingDue(pingTicks) ? pinged : "none");
     lanes.tick(isPingDue(usualPingTicks));
     streams.tick(isPingDue(usualPingTicks));
@@ -202,6 +207,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   let stopped: Promise<void> | undefined;
   return {
     port: address.port,
+    reviewAdmissions,
     serveCallback(socket) {
       servesCallbacks = true;
       if (stopped) socket.destroy();

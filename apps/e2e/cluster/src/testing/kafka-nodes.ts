@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@moldau/config";
 import { freePorts, until } from "@moldau/e2e-support";
-import { nodeOfKafka, type RunningHost, startHost } from "@moldau/host";
+import { isOfKafka, nodeOfKafka, type RunningHost, startHost } from "@moldau/host";
 import { brokerRole } from "@moldau/roles-broker";
 import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
@@ -65,7 +65,8 @@ export class KafkaNodes {
       "log.dirs": join(this.directory, String(id)),
       ...settings,
     };
-    const config = nodeOfKafka(loadConfig({ overrides: new Map(Object.entries(file)) }));
+    const loaded = loadConfig({ overrides: new Map(Object.entries(file)) });
+    const config = isOfKafka(loaded) ? nodeOfKafka(loaded) : loaded;
     const warnings: string[] = [];
     const write = (line: string) => void warnings.push((JSON.parse(line) as { msg: string }).msg);
     const log = createLogger({ service: "test", nodeId: id, level: "warn", destination: { write } });

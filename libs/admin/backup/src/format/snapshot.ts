@@ -61,6 +61,8 @@ export interface Settings {
   configs: { resource: ConfigResourceName; values: Record<string, string> }[];
   quotas: { entity: QuotaEntity; quotas: Record<string, number> }[];
   acls: Acl[];
+  /** Set if topics without ACLs were closed, so that a restore does not open them. Older snapshots lack it. */
+  deniesByDefault?: true | undefined;
   /** Names only: a cluster does not hand out SCRAM credentials. */
   users: string[];
   /** Absent if there are none. Deleted tenants are included, so that their users stay blocked. */

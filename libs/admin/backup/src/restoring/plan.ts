@@ -4,6 +4,7 @@ import type { Admin, ClientOptions } from "@moldau/client";
 import type { LoadSql } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
 import { AS_RESTORE } from "../configs";
+import { deniesByDefault } from "../default-access";
 import { filesOf, groupsOf, type SavedGroup, type SavedTopic, type Snapshot } from "../format/snapshot";
 import type { StoredFiles } from "../format/stored-files";
 import { type Part, type Selection, selectTopics } from "../selection";
@@ -68,6 +69,7 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
     workloads: planWorkloads(snapshot, contents, { prefix, isWhole }),
     quotas: setting("quotas", snapshot.quotas),
     acls: setting("acls", snapshot.acls),
+    deniesByDefault: without.includes("acls") ? undefined : snapshot.deniesByDefault,
     users: setting("acls", snapshot.users),
     tenants: isWhole ? snapshot.tenants : [],
     offers: isWhole && !without.includes("acls") ? snapshot.offers : undefined,
@@ -110,6 +112,11 @@ export async function checkRestore(
   if (plan.acls.length > 0 && !(await unless(admin.describeAcls(), KafkaError.SECURITY_DISABLED))) {
     throw new BackupError(
       "the backup has ACLs, and the cluster no authorizer; set authorizer.class.name, or pass --without acls",
+    );
+  }
+  if (plan.deniesByDefault && !(await deniesByDefault(admin))) {
+    throw new BackupError(
+      "the backup's topics were closed unless an ACL allowed access, but every client could read them here; set authorizer.class.name without allow.everyone.if.no.acl.found, or pass --without acls",
     );
   }
 

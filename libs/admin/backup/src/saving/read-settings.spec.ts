@@ -3,8 +3,10 @@ import { type Admin, KafkaClientError } from "@moldau/client";
 import { readSettings } from "./read-settings";
 
 const failing = (code: number) => () => Promise.reject(new KafkaClientError("failed", code));
-const adminWith = (methods: Partial<Record<keyof Admin, unknown>>) =>
-  new Proxy(methods, { get: (_, name: keyof Admin) => methods[name] ?? (() => Promise.resolve([])) }) as Admin;
+const adminWith = (given: Partial<Record<keyof Admin, unknown>>) => {
+  const methods = { describeCluster: () => Promise.resolve({ nodes: [] }), ...given };
+  return new Proxy(given, { get: (_, name: keyof Admin) => methods[name] ?? (() => Promise.resolve([])) }) as Admin;
+};
 
 it("fails on a missing permission instead of saving an incomplete backup, unless the part is excluded", async () => {
   const admin = adminWith({ describeAcls: failing(KafkaError.CLUSTER_AUTHORIZATION_FAILED) });

@@ -4,6 +4,7 @@ import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ConfigResourceName, TenantDescription } from "@moldau/client";
 import { BackupError, some, unless } from "../backup-error";
 import { ownEntries, valuesOf } from "../configs";
+import { deniesByDefault } from "../default-access";
 import type { SavedGroup, SavedTenant, Settings } from "../format/snapshot";
 import type { Part, Selection } from "../selection";
 import { forEachAbortable, type Watcher } from "../work";
@@ -33,6 +34,7 @@ export async function readSettings(
     configs: await part("configs", () => readConfigs(admin, options)),
     quotas: await part("quotas", () => admin.describeClientQuotas({})),
     acls: await part("acls", () => admin.describeAcls()),
+    ...(!options.without?.includes("acls") && (await deniesByDefault(admin)) && { deniesByDefault: true as const }),
     users: (await part("acls", () => admin.describeUserScramCredentials())).map(({ user }) => user),
     groups: await part("groups", () => readGroups(admin, idsOf(false), options)),
     shareGroups: await part("groups", () => readShareGroups(admin, idsOf(true), options)),

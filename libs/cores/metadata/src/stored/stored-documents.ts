@@ -87,7 +87,8 @@ export const storedDocuments = {
   recordLosses: resource(CLUSTER, "record-losses-*", { ranges: short("ranges", json<LostRange[]>()) }),
   /** The rewinds of partitions, by `partitionKey`, and then by the controller's time. They outlast the acknowledgement of a loss. */
   rewinds: resource(CLUSTER, "rewinds-*", { rewind: short("*", json<StoredRewind>()) }),
-  security: resource(CLUSTER, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
+  /** A restore reads the policy to keep topics without ACLs closed. An earlier release restores it as it is, which is harmless. */
+  security: resource({ ...CLUSTER, inBucket: "source" }, "security", { aclPolicy: short("acls", json<AclPolicy>()) }),
   /** The settings that the controllers pass on to the other nodes, by key. */
   sharedSettings: resource(CLUSTER, "shared-settings", {
     byKey: long("values", json<Record<string, string>>(), ONE_ENTRY),

@@ -6,7 +6,7 @@
 // `mirror status --wait` waits for that.
 import { countText } from "@moldau/base";
 import type { NoteProblem } from "../kinds";
-import { verbatim } from "../problem";
+import { listed, verbatim } from "../problem";
 
 type List = { list: string };
 /** The name of the topic, group or setting that the note is about. */
@@ -343,14 +343,17 @@ export const MIRROR_NOTES = {
   "acls-unenforced": {
     level: "problem",
     kind: "acl",
-    text: ({ hasAuthorizer }: { hasAuthorizer: boolean }) =>
-      hasAuthorizer
+    text: ({ hasAuthorizer, topics }: { hasAuthorizer: boolean; topics?: readonly string[] }) => {
+      if (topics !== undefined)
+        return `This cluster has allow.everyone.if.no.acl.found=true, so every client could read these topics, which the source protects without an ACL that can be copied: ${listed(topics)}. The mirror begins none of them, and keeps the ACLs that it has copied for them. Set that key to false, add ACLs for the topics, or accept open topics with --no-acls.`;
+      return hasAuthorizer
         ? "The source's ACLs cannot be read, and this cluster has allow.everyone.if.no.acl.found=true, so every client could read the mirrored topics. Let the mirror's user read the ACLs, or accept that with --no-acls."
-        : "The source has an authorizer, but this cluster has none, so every client could read the mirrored topics. Set authorizer.class.name here, or accept that with --no-acls.",
+        : "The source has an authorizer, but this cluster has none, so every client could read the mirrored topics. Set authorizer.class.name here, or accept that with --no-acls.";
+    },
     cause:
-      "The source has an authorizer, but this cluster cannot enforce its ACLs, so every client could read the mirrored topics.",
+      "The source has an authorizer, but this cluster cannot enforce its ACLs or opens topics without ACLs, so every client could read mirrored topics.",
     remedy:
-      "Set `authorizer.class.name` here, and let the mirror's user read the source's ACLs. To accept open topics, pass `--no-acls`.",
+      "Set `authorizer.class.name` here without `allow.everyone.if.no.acl.found`, or give each topic an ACL that the mirror's user can read at the source. To accept open topics, pass `--no-acls`.",
   },
   "acls-denied": {
     level: "warning",

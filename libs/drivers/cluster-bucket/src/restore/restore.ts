@@ -15,8 +15,10 @@ import {
   type BucketClaim,
   bucketClaimOf,
   inheritedAclPolicyRecord,
+  type MetadataImage,
   type MetadataRecord,
   retainedTopicsOf,
+  storedAclPolicy,
 } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError, lostEndFinder, restoredMetadata } from "@moldau/restore";
@@ -108,6 +110,11 @@ async function takeOver(
     const begun = bucketClaimOf(cluster.image());
     if (begun && !isSameClaim(owner, begun)) throw superseded(store);
     if (begun || owner.id === cluster.claimId) return { former, claim: { generation: owner.generation, id: owner.id } };
+    if (settings.opensUncovered && deniesByDefault(former.image)) {
+      throw new BucketError(
+        "the former cluster denied access to topics without ACLs, but allow.everyone.if.no.acl.found=true would open them to every client; restore without that setting",
+      );
+    }
     if (!checked || !isSameClaim(owner, checked)) await requireAvailable(owner, options);
     checked = owner;
     const claim = { generation: owner.generation + 1, id: cluster.claimId };
@@ -151,7 +158,7 @@ async function planRestore(
       return partition === 0 && findings.appends.has(report.topic) ? { ...found, hasRecords: true } : found;
     },
   });
-  if (image.acls.size > 0 && !settings.hasAuthorizer) records.push(inheritedAclPolicyRecord());
+  if (isProtected(image) && !settings.hasAuthorizer) records.push(inheritedAclPolicyRecord());
   for (const name of findings.markers)
     records.push(...markerRecords(name, { formerClusterId: image.clusterId, brokers }));
   const topics = [...image.topicsById.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -191,13 +198,22 @@ async function planRestore(
   };
 }
 
+function deniesByDefault(image: MetadataImage): boolean {
+  return storedAclPolicy(image)?.opensUncovered === false;
+}
+
+/** An authorizer without any ACL protects the topics too, because it admits only the super users. */
+function isProtected(image: MetadataImage): boolean {
+  return image.acls.size > 0 || deniesByDefault(image);
+}
+
 function securityNotes({ image, missingCredentials }: FormerCluster, settings: BucketSettings): string[] {
   const notes: string[] = [];
   if (missingCredentials > 0) {
     const cause = settings.skipsCredentials ? "the restore skips them" : `the former cluster had no ${ENCRYPTION_KEY}`;
     notes.push(`Users, delegation tokens and secret broker settings are missing, because ${cause}.`);
   }
-  if (image.acls.size > 0 && !settings.hasAuthorizer) {
+  if (isProtected(image) && !settings.hasAuthorizer) {
     notes.push(
       "The ACLs are enforced, although authorizer.class.name is not set. Set it and super.users, or use moldau up --secure.",
     );

@@ -37,6 +37,7 @@ export const SETTINGS: BucketSettings = {
   skipsCredentials: false,
   brokers: [],
   hasAuthorizer: true,
+  opensUncovered: false,
   isForced: true,
   topicDefaults: new Map(),
   hasOverlay: false,

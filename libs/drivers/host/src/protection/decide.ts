@@ -351,7 +351,7 @@ function authenticates(config: ConfigReader, listener: string): boolean {
 
 const listenersOf = (config: ConfigReader) => parseListeners("listeners", config.list("listeners"));
 const protocolOf = (config: ConfigReader, listener: string) => listenerSecurity(config, listener).protocol;
-const hasAuthorizer = (config: ConfigReader) => config.string("authorizer.class.name") !== "";
+export const hasAuthorizer = (config: ConfigReader) => config.string("authorizer.class.name") !== "";
 const hasRole = (config: ConfigReader, role: string) => config.list("process.roles").includes(role);
 const addressOf = ({ host, port }: { host: string; port: number }) => formatAddress(host, port);
 /** Listeners with port 0 get different ports. */

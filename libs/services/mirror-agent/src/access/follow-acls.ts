@@ -6,7 +6,7 @@ import { listed, mirrorNote } from "@moldau/problems";
 import type { Session, Task } from "../session";
 import { mirrorsAt } from "../supervise/failback-plan";
 import { followTenants } from "./follow-tenants";
-import { readSourceAcls, scopeOf, textOf } from "./source-acls";
+import { covers, readSourceAcls, scopeOf, textOf } from "./source-acls";
 
 /** Each change is one entry of the metadata log. */
 const ACLS_PER_CHANGE = 500;
@@ -37,6 +37,9 @@ export function followAccess(session: Omit<Session, "signal">): Task {
     // A permission that was revoked here counts as present, so it is not copied again.
     const revoked = aclsNotIn(deleted, { others: acls });
     const plan = planAcls({ name, wanted, local: [...acls, ...revoked], copied });
+    // Deleting the last ACLs of a topic closes it at the source, but would open it to every client here.
+    const keepsClosed = (acl: MirrorAcl | undefined) => acl && read.exposed.some((topic) => covers([acl], topic));
+    plan.removed = plan.removed.filter((id) => !keepsClosed(image.acls.get(id)));
     const scope = scopeOf(local, session.mirror);
     // These ACLs were created in this cluster for mirrored resources. Those that the source lacks are reported.
     const own = acls.filter((acl) => acl.mirrors.length === 0 && aclVerdict(acl, scope) === "copied");

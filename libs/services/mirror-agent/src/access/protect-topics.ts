@@ -1,12 +1,9 @@
-// Keeps a mirror from opening a topic that ACLs protect at its source. A cluster that denies by default needs no check, because a
+// Keeps a mirror from opening a topic that is closed at its source, by its ACLs or by having none. A cluster that denies by default needs no check, because a
 // topic is closed there until its ACLs arrive.
-import type { MirrorAcl } from "@moldau/metadata";
-import { aclPrefixOf } from "@moldau/mirror";
-import { AclResourceType } from "@moldau/security";
 import { messageOf, MirrorError } from "../mirror-error";
 import type { Session } from "../session";
 import { followAccess } from "./follow-acls";
-import { deniesByDefault, listSourceAcls } from "./source-acls";
+import { closedAtSource, covers, deniesByDefault, listSourceAcls } from "./source-acls";
 
 const NO_ACLS_REMEDY = "accept it with moldau mirror update --no-acls";
 
@@ -31,19 +28,11 @@ export async function protectionCheck(session: Session): Promise<(topic: string)
   if (!local.context.access.isOn)
     return rejecting(`only the source has an authorizer. Set authorizer.class.name, or ${NO_ACLS_REMEDY}`);
   const reject = rejecting(
-    `allow.everyone.if.no.acl.found is true, and the source's ACLs for it are not copied. Add an ACL for it, or ${NO_ACLS_REMEDY}`,
+    `allow.everyone.if.no.acl.found is true, and the source protects it, but no ACL for it is copied. Add an ACL for it, or ${NO_ACLS_REMEDY}`,
   );
   if (atSource !== "denied") await followAccess(session)();
+  const isClosed = atSource === "denied" ? () => true : await closedAtSource(source, atSource);
   return (topic) => {
-    if ((atSource === "denied" || covers(atSource, topic)) && !covers(local.image.acls.values(), topic)) reject();
+    if (isClosed(topic) && !covers(local.image.acls.values(), topic)) reject();
   };
-}
-
-function covers(acls: Iterable<MirrorAcl>, topic: string): boolean {
-  for (const acl of acls) {
-    if (acl.resourceType !== AclResourceType.TOPIC) continue;
-    const prefix = aclPrefixOf(acl);
-    if (prefix === undefined ? acl.resourceName === topic : topic.startsWith(prefix)) return true;
-  }
-  return false;
 }

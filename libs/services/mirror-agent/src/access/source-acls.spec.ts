@@ -18,7 +18,7 @@ test("names the ACLs that this cluster cannot store", async () => {
   const resource = { resourceType: AclResourceType.TOPIC, resourceName: "orders", patternType: AclPatternType.LITERAL };
   const response = { errorCode: KafkaError.NONE, resources: [{ ...resource, acls: [acl] }] };
   const source = { client: { requestAny: () => Promise.resolve(response) } } as unknown as Source;
-  const local = { image: emptyImage(), context: { access: { isOn: true } } };
+  const local = { image: emptyImage(), context: { access: { isOn: true }, config: { boolean: () => false } } };
   const read = () =>
     readSourceAcls(local as unknown as LocalCluster, source, {
       name: "old",

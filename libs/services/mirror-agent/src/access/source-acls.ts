@@ -1,6 +1,6 @@
-import { countText, KafkaError, kafkaErrorName } from "@moldau/base";
+import { countText, hasCode, KafkaError, kafkaErrorName } from "@moldau/base";
 import type { MirrorNote, MirrorOptions } from "@moldau/extensions";
-import { clusterAclPolicy, type MirrorAcl, topicsOfMirror } from "@moldau/metadata";
+import { clusterAclPolicy, type MirrorAcl, mirrorsOfAcl, topicsOfMirror } from "@moldau/metadata";
 import { aclPrefixOf, type AclScope, type AclVerdict, aclVerdict, selectsTopic } from "@moldau/mirror";
 import { ApiKey, readDescribeAclsResponse, writeDescribeAclsRequest } from "@moldau/protocol";
 import { AclOperation, AclPatternType, AclPermission, AclResourceType, wordOfCode } from "@moldau/security";
@@ -27,6 +27,8 @@ const ALL_ACLS = {
 interface SourceAcls {
   /** The ACLs that this cluster should have; undefined if they are unknown, or cannot be copied. */
   readonly wanted: readonly MirrorAcl[] | undefined;
+  /** The mirror's topics that are closed at the source, but that every client could read here with only the wanted ACLs. */
+  readonly exposed: readonly string[];
   readonly notes: MirrorNote[];
 }
 
@@ -66,7 +68,7 @@ export async function listSourceAcls(source: Source): Promise<MirrorAcl[] | "no-
 export async function readSourceAcls(local: LocalCluster, source: Source, mirror: AclsOfMirror): Promise<SourceAcls> {
   const atSource = await listSourceAcls(source);
   const hasAuthorizer = local.context.access.isOn;
-  const without = (...notes: MirrorNote[]): SourceAcls => ({ wanted: undefined, notes });
+  const without = (...notes: MirrorNote[]): SourceAcls => ({ wanted: undefined, exposed: [], notes });
   if (atSource === "no-authorizer") return hasAuthorizer ? without(mirrorNote("acls-absent-at-source", {})) : without();
   if (!hasAuthorizer) return without(mirrorNote("acls-unenforced", { hasAuthorizer }));
   if (atSource === "denied") {
@@ -76,12 +78,57 @@ export async function readSourceAcls(local: LocalCluster, source: Source, mirror
   const scope = scopeOf(local, mirror);
   const sorted: Record<AclVerdict, MirrorAcl[]> = { copied: [], unselected: [], administrative: [], invalid: [] };
   for (const acl of atSource) sorted[aclVerdict(acl, scope)].push(acl);
+  const exposed = await exposedTopics(local, source, { scope, atSource, copied: sorted.copied });
   const notes = [
+    ...(exposed.length > 0 ? [mirrorNote("acls-unenforced", { hasAuthorizer, topics: exposed })] : []),
     ...skippedNotes(sorted),
     ...widerNotes(sorted.copied, scope),
     ...(await missingAccounts(local, source, sorted.copied)),
   ];
-  return { wanted: sorted.copied, notes };
+  return { wanted: sorted.copied, exposed, notes };
+}
+
+async function exposedTopics(
+  local: LocalCluster,
+  source: Source,
+  { scope, atSource, copied }: { scope: AclScope } & Record<"atSource" | "copied", readonly MirrorAcl[]>,
+): Promise<string[]> {
+  if (deniesByDefault(local)) return [];
+  const { image } = local;
+  const lasting = [...copied, ...image.acls.values().filter(({ id }) => mirrorsOfAcl(image, id).length === 0)];
+  const uncovered = [...scope.mirroredTopics].filter((topic) => !covers(lasting, topic));
+  return uncovered.length === 0 ? [] : uncovered.filter(await closedAtSource(source, atSource)).sort();
+}
+
+/**
+ * Returns a test for whether a source with an authorizer keeps a topic from some client. A topic without ACLs counts as closed
+ * unless the source reports that it allows everyone. Apache Kafka hides the value of that key, so all of its topics count.
+ */
+export async function closedAtSource(source: Source, acls: readonly MirrorAcl[]): Promise<(topic: string) => boolean> {
+  const nodeId = Math.min(...(await source.admin.describeCluster()).nodes.map((node) => node.nodeId));
+  const settings = await unlessDenied(source.admin.describeConfigs({ type: "broker", name: `${nodeId}` }));
+  const valueOf = (key: string) => settings.find(({ name }) => name === key)?.value ?? "";
+  // A node without an authorizer of its own ignores its value of the key.
+  const allowsEveryone =
+    valueOf("authorizer.class.name") !== "" && /^true$/i.test(valueOf("allow.everyone.if.no.acl.found"));
+  return (topic) => !allowsEveryone || covers(acls, topic);
+}
+
+function unlessDenied<T>(request: Promise<T[]>): Promise<T[]> {
+  return request.catch((error: unknown) => {
+    if (hasCode(error, KafkaError.CLUSTER_AUTHORIZATION_FAILED)) return [];
+    throw error;
+  });
+}
+
+/** Whether any of the ACLs is about the topic, so that `allow.everyone.if.no.acl.found` does not apply to it. */
+export function covers(acls: Iterable<MirrorAcl>, topic: string): boolean {
+  for (const acl of acls) {
+    if (acl.resourceType !== AclResourceType.TOPIC) continue;
+    const prefix = aclPrefixOf(acl);
+    if (prefix === undefined ? acl.resourceName === topic : topic.startsWith(prefix)) return true;
+  }
+  return false;
 }
 
 /** Divides this cluster's topics into the mirror's and the local ones, which decides whether an ACL is copied. */
