@@ -1,12 +1,13 @@
 import { aclMistake, patternOf, principalOf, quotaMistake } from "./access-input";
 
-const acl = { principal: "User:bob", host: "*", resourceName: "orders", patternType: "literal" };
+const acl = { principal: "User:bob", host: "*", resourceType: "topic", resourceName: "orders", patternType: "literal" };
 
 it.each([
   { principal: "User:*", resourceName: "*" },
   { principal: "User:CN=*.example.com,O=Big Shop", host: "10.0.0.7" },
   { principal: "Group:devs", host: "0:0:0:0:0:0:0:1" },
-  { resourceName: "nightly export", patternType: "prefixed", host: "2001:db8::/32" },
+  { resourceName: ":.eu:common/money.proto" },
+  { resourceType: "group", resourceName: "nightly export", patternType: "prefixed", host: "2001:db8::/32" },
 ])("accepts the ACL %j", (fields) => {
   expect(aclMistake({ ...acl, ...fields })).toBeUndefined();
 });
@@ -23,6 +24,9 @@ it.each([
   [{ resourceName: "*", patternType: "prefixed" }, "the literal name"],
   [{ resourceName: "*-events" }, "a whole name"],
   [{ resourceName: "orders " }, "ends with a space"],
+  [{ resourceName: "a, b" }, "one ACL for each topic"],
+  [{ resourceName: "a,b", patternType: "prefixed" }, "one ACL for each topic"],
+  [{ principal: "User:al,alice" }, "not as a list"],
   [{ host: "localhost" }, "matches no client"],
   [{ host: "::1" }, "matches no client"],
 ])("finds the mistake in the ACL %j", (fields, mistake) => {

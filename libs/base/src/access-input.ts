@@ -17,7 +17,7 @@ export const operationsOn: Readonly<Record<ResourceType, readonly Operation[]>> 
 };
 
 type Pattern = { resourceName: string; patternType: "literal" | "prefixed" };
-type AclNames = Record<"principal" | "host" | "resourceName" | "patternType", string>;
+type AclNames = Record<"principal" | "host" | "resourceType" | "resourceName" | "patternType", string>;
 
 const USER_TYPE = /^\s*user\s*:/i;
 
@@ -35,15 +35,23 @@ export function patternOf(typed: string): Pattern {
 }
 
 /** Why no request would ever match the ACL, with the remedy; undefined if it can take effect. */
-export function aclMistake({ principal, host, resourceName, patternType }: AclNames): string | undefined {
-  return principalMistake(principal) ?? patternMistake(resourceName, patternType) ?? hostMistake(host);
+export function aclMistake({ principal, host, resourceType, resourceName, patternType }: AclNames): string | undefined {
+  return (
+    principalMistake(principal) ??
+    patternMistake(resourceName, patternType) ??
+    (resourceType === "topic" ? topicMistake(resourceName) : undefined) ??
+    hostMistake(host)
+  );
 }
 
 /** Why a user, or the user of a quota, must not have this name; undefined if the name is fine. */
 export function userMistake(user: string): string | undefined {
   if (USER_TYPE.test(user)) return `the user "${user}" is written as a principal; omit "${USER_TYPE.exec(user)![0]}"`;
-  // The subject of a certificate may have an asterisk, as in CN=*.example.com.
-  return spaceMistake("user", user) ?? (user.includes("=") ? undefined : wildcardMistake("user", user));
+  // The subject of a certificate may have asterisks and commas, as in CN=*.example.com,O=Shop.
+  return (
+    spaceMistake("user", user) ??
+    (user.includes("=") ? undefined : (wildcardMistake("user", user) ?? listMistake(user)))
+  );
 }
 
 /** Why a quota would apply to no client; undefined if it can take effect. Null stands for the default entity. */
@@ -73,6 +81,17 @@ function patternMistake(name: string, patternType: string): string | undefined {
   if (prefix.includes("*")) return `the name "${name}" matches nothing; an ACL needs a whole name, a prefix or "*"`;
   if (prefix !== name) return `the name "${name}" matches nothing; make it a prefix pattern with the name "${prefix}"`;
   return spaceMistake("name", name);
+}
+
+/** Other characters that no topic has are accepted, because a topic's ACL also governs the subject of its name, such as `:.eu:a/b.proto`. */
+function topicMistake(name: string): string | undefined {
+  return /[,\s]/.test(name)
+    ? `the name "${name}" matches no topic, because a topic's name has no commas or spaces; add one ACL for each topic`
+    : undefined;
+}
+
+function listMistake(user: string): string | undefined {
+  return user.includes(",") ? `the user "${user}" is taken as one name, and not as a list; name one user` : undefined;
 }
 
 /** Kafka compares the host with the text of the client's address, in which IPv6 has all eight groups. */

@@ -3,6 +3,10 @@ import { parseQuantity, printQuantity } from "./quantities";
 import type { QuotaRow } from "./views";
 
 const BYTES = { unit: "bytes", unlimited: null } as const;
+/** Many languages write a thousand as 1.000. */
+const LIKE_THOUSANDS = /(?<![\d.])[1-9]\d{0,2}\.\d{3}(?![\de])/i;
+/** Network rates are usually in bits, which a small b stands for. */
+const LIKE_BITS = /[\d ]([kKmMgGtTpP]i?)?b\b/;
 
 /** `suffix` follows a value, and `example` is a value with it. */
 const RATE = { suffix: "/s", example: "20/s" };
@@ -34,7 +38,9 @@ export function entityLabel({ entity, tenant }: QuotaRow): string {
 }
 
 export function printQuota({ key, value }: { key: string; value: number }): string {
-  const amount = key.endsWith("byte_rate") ? (printQuantity(String(value), BYTES) ?? `${value} B`) : value;
+  // A fourth decimal keeps a fraction such as 1.125 from being rejected as ambiguous.
+  const number = String(value).replace(LIKE_THOUSANDS, "$&0");
+  const amount = key.endsWith("byte_rate") ? (printQuantity(number, BYTES) ?? `${number} B`) : number;
   return `${amount}${quotaKinds[key]?.suffix ?? ""}`;
 }
 
@@ -42,6 +48,15 @@ export function parseQuota({ key, typed }: { key: string; typed: string }): { va
   const { title = key, suffix = "", example = "20" } = quotaKinds[key] ?? {};
   const whole = typed.trim();
   const amount = whole.endsWith(suffix.trim()) ? whole.slice(0, whole.length - suffix.trim().length).trim() : whole;
+  const [grouped] = LIKE_THOUSANDS.exec(amount) ?? [];
+  if (grouped !== undefined) {
+    const fraction = grouped.endsWith("0") ? Number(grouped) : `${grouped}0`;
+    return {
+      problem: `the point in "${typed}" can separate thousands or decimals; write ${grouped.replace(".", "")} or ${fraction}`,
+    };
+  }
+  if (key.endsWith("byte_rate") && LIKE_BITS.test(amount))
+    return { problem: `b in "${typed}" can mean bits or bytes; write bytes with a capital B, as in ${example}` };
   if (/^\d+(\.\d+)?(e[+-]?\d+)?$/i.test(amount)) return { value: Number(amount) };
   const size = key.endsWith("byte_rate") ? parseQuantity(amount, BYTES) : undefined;
   if (size !== undefined && "value" in size) return { value: Number(size.value) };
