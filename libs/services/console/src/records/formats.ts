@@ -77,8 +77,7 @@ export function show(
     return { ...decoded, text, bytes, isCut: decoded.text.length > lengthMax };
   }
   const text = buffer.toString("utf8", 0, lengthMax);
-  // Tabs, line ends and the escape character count as text, because they occur in logs.
-  const isText = format === "auto" ? isUtf8(buffer) && !/[\0-\x08\x0e-\x1a]/.test(text) : format === "text";
+  const isText = format === "auto" ? !isBinary(buffer, text) : format === "text";
   if (!isText)
     return {
       ...decoded,
@@ -89,6 +88,12 @@ export function show(
     };
   const isJson = format === "auto" && /^\s*[[{]/.test(text) && parses(buffer.toString());
   return { ...decoded, format: isJson ? "json" : "text", text, bytes, isCut: bytes > lengthMax };
+}
+
+/** Whether data is shown as hexadecimal. `text` is the part of it that would otherwise be shown. */
+export function isBinary(data: Buffer, text = data.toString()): boolean {
+  // Tabs, line ends and the escape character count as text, because they occur in logs.
+  return !isUtf8(data) || /[\0-\x08\x0e-\x1a]/.test(text);
 }
 
 const ENVELOPE = { start: '{"schema":{', payload: '},"payload":' };

@@ -31,6 +31,19 @@ it.each(['"a.b":"xy"', "19.9 0", "TEA.1", '"total":7'])("does not find the text 
 );
 
 it.each([
+  ["ff fe", Buffer.from("01fffe02", "hex"), true],
+  ["FE 02", Buffer.from("01fffe02", "hex"), true],
+  ["1f ff", Buffer.from("01fffe02", "hex"), false],
+  ["61 62", Buffer.from("ab"), false],
+  ["http://x/y", Buffer.from(String.raw`{"url":"http:\/\/x\/y"}`), true],
+  [String.raw`x\/y`, Buffer.from(String.raw`{"url":"http:\/\/x\/y"}`), true],
+  ["a&b", Buffer.from(String.raw`{"query":"a\u0026b"}`), true],
+  ["a&b", Buffer.from(String.raw`{"query":"a\\u0026b"}`), false],
+])("searches %s in bytes as they are shown, and in JSON without its escapes (%#)", (text, value, isFound) => {
+  expect(matcherOf(undefined, { text }, () => true)({ ...record, value }) !== undefined).toBe(isFound);
+});
+
+it.each([
   ["id = 12345678901234567891", "id = 12345678901234567890"],
   ["id > 12345678901234567890", "id>12345678901234567891"],
   ["total == 19.9", "total < 19.9"],

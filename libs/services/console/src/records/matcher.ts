@@ -5,7 +5,16 @@ import type { RegistryClient } from "@moldau/serdes";
 import { HttpError } from "@moldau/services-kit";
 import { satisfies } from "./filter";
 import { parseFilter } from "./filter-syntax";
-import { type DecodedRecord, Decoder, searchedText, show, withoutConnectSchema } from "./formats";
+import {
+  bufferOf,
+  type Decoded,
+  type DecodedRecord,
+  Decoder,
+  isBinary,
+  searchedText,
+  show,
+  withoutConnectSchema,
+} from "./formats";
 
 const TEXT_LENGTH_MAX = 1_000;
 /** The maximum number of characters of a key or value in a row. */
@@ -24,14 +33,16 @@ export function matcherOf<Row>(
   if (Math.max(text.length, conditions.length) > TEXT_LENGTH_MAX)
     throw new HttpError(400, `a searched text or a filter can have at most ${TEXT_LENGTH_MAX} characters`);
   const filter = conditions === "" ? undefined : parseFilter(conditions);
-  const isIn = finderOf(text);
+  const [isIn, isInHex] = [textFinderOf(text), hexFinderOf(text)];
   const [keys, values] = [new Decoder(registry, "key"), new Decoder(registry, "value")];
   const match = (record: IncomingRecord, decoded: DecodedRecord): Row | undefined => {
     const hasText =
       text === "" ||
       isIn(searchedText(record.key, decoded.key)) ||
       isIn(searchedText(record.value, decoded.value)) ||
-      record.headers.some((header) => isIn(`${header.name}=${searchedText(header.value)}`));
+      isInHex(record.key, decoded.key) ||
+      isInHex(record.value, decoded.value) ||
+      record.headers.some(({ name, value }) => isIn(`${name}=${searchedText(value)}`) || isInHex(value));
     return hasText && (filter === undefined || satisfies(filter, record, decoded))
       ? convert(record, decoded)
       : undefined;
@@ -60,13 +71,25 @@ export function rowOf(
 }
 
 /**
- * Returns a test for the text. It also decodes \u escapes, with which some JSON libraries, such as Python's, write characters
- * beyond ASCII.
+ * Returns a test for the text. It also decodes the escapes that JSON libraries write, such as Python's \u for characters beyond
+ * ASCII, and PHP's \/.
  */
-function finderOf(text: string): (searched: string) => boolean {
+function textFinderOf(text: string): (searched: string) => boolean {
   const pattern = searchPattern(text);
-  if (/^[ -~]*$/.test(text)) return (searched) => pattern.test(searched);
   const unescaped = (searched: string) =>
-    searched.replace(/\\u([\da-f]{4})/gi, (_, code: string) => String.fromCharCode(parseInt(code, 16)));
-  return (searched) => pattern.test(searched) || (searched.includes("\\u") && pattern.test(unescaped(searched)));
+    searched.replace(/\\(?:u[\da-fA-F]{4}|["\\/])/g, (escape) =>
+      escape[1] === "u" ? String.fromCharCode(parseInt(escape.slice(2), 16)) : escape[1]!,
+    );
+  return (searched) => pattern.test(searched) || (searched.includes("\\") && pattern.test(unescaped(searched)));
+}
+
+/** Returns a test for a text such as `ff fe` in data that is shown as hexadecimal. */
+function hexFinderOf(text: string): (data: Uint8Array | null, decoded?: Decoded) => boolean {
+  if (!/^ *[\da-f]{2}( +[\da-f]{2})* *$/i.test(text)) return () => false;
+  const wanted = Buffer.from(text.replaceAll(" ", ""), "hex");
+  return (data, decoded) => {
+    if (data === null || (decoded !== undefined && "text" in decoded)) return false;
+    const buffer = bufferOf(data);
+    return buffer.includes(wanted) && isBinary(buffer);
+  };
 }
