@@ -15,12 +15,14 @@ const BROKEN_FIGURES = `[...document.querySelectorAll(".facts dd")].flatMap(({ f
   }),
 )`;
 
-/** What a phone does not show of the tables: hidden cells, columns beyond the edge, and words that take two lines. */
+/** What a phone does not show of the tables: hidden cells, columns beyond the edge, cells that are cut off despite room, and words that take two lines. */
 const TABLE_FAULTS = `[
   ...[...document.querySelectorAll("main .scroll:has(> table.rows)")].flatMap((box) =>
     box.scrollWidth > box.clientWidth + 1 ? ["a table is too wide"] : []),
   ...[...document.querySelectorAll("main table.rows td:not(:empty)")].flatMap((cell) => {
     if (!cell.checkVisibility()) return cell.closest("table").checkVisibility() ? ["hides " + cell.textContent] : [];
+    if (cell.scrollWidth > cell.clientWidth + 1 && cell.clientWidth < cell.parentElement.clientWidth / 2)
+      return ["cuts off " + cell.textContent];
     const texts = document.createTreeWalker(cell, NodeFilter.SHOW_TEXT);
     const broken = [];
     for (let text; (text = texts.nextNode()); )

@@ -16,8 +16,9 @@ export function httpErrorOf(error: unknown): HttpError | undefined {
   if (error instanceof NothingToShift || error instanceof CodecError) return new HttpError(400, error.message);
   if (error instanceof RedriveError) return new HttpError(hasCode(error.cause, ...denials) ? 403 : 400, error.message);
   if (error instanceof SchemaRegistryError)
-    return new HttpError([403, 404, 409, 422].includes(error.status) ? error.status : 502, error.message);
+    return new HttpError([401, 403, 404, 409, 422].includes(error.status) ? error.status : 502, error.message);
   if (!(error instanceof KafkaClientError)) return undefined;
+  if (hasCode(error, KafkaError.SASL_AUTHENTICATION_FAILED)) return new HttpError(401, error.message);
   if (hasCode(error, ...denials)) return new HttpError(403, `you are not authorized to do this: ${error.message}`);
   if (hasCode(error, KafkaError.SECURITY_DISABLED))
     return new HttpError(

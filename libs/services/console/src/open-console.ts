@@ -12,6 +12,7 @@ import { connectorReads } from "./connect/status";
 import { accountReads, accountWrites } from "./pages/accounts";
 import { clusterReads } from "./pages/cluster";
 import { consumerReads } from "./pages/consumers";
+import { dependentReads } from "./pages/dependents";
 import { groupReads, groupWrites } from "./pages/groups";
 import { jobReads, jobWrites } from "./pages/jobs";
 import { balancerReads } from "./pages/balancer";
@@ -49,6 +50,7 @@ const reads: Readers = {
   ...groupReads,
   ...jobReads,
   ...consumerReads,
+  ...dependentReads,
   ...scheduleReads,
   ...settingReads,
   ...accountReads,
@@ -99,6 +101,13 @@ export function openConsole(options: Options): {
   const logRun = (run: string, { principal }: UserContext, request: IncomingMessage): void =>
     log.info({ run, principal, from: request.socket.remoteAddress }, "requested in the console");
   const bodyOf = (request: IncomingMessage, bytesMax = BODY_BYTES_MAX) => readJson(request, bytesMax);
+  const changes = {
+    ...writes,
+    async user(input: unknown, ctx: UserContext, request: IncomingMessage) {
+      await writes.user(input, ctx);
+      await contexts.followPasswordChange(request, input);
+    },
+  };
   const routes = [
     ...assetRoutes(),
     api("GET", "session", ({ request }) => contexts.sessionOf(request)),
@@ -119,7 +128,8 @@ export function openConsole(options: Options): {
       return checkSchema(await bodyOf(request), ctx);
     }),
     api("POST", "sql", async ({ request, response }) => {
-      const ctx = await contexts.of(request);
+      // Once the response streams, a rejected password could no longer lead to the login.
+      const ctx = await contexts.verifiedOf(request);
       if (!ctx.mayQuery) throw new HttpError(403, ctx.whyCannotRun!);
       const input = await bodyOf(request);
       logRun("sql", ctx, request);
@@ -138,13 +148,14 @@ export function openConsole(options: Options): {
         prolonged(response, read(query, await contexts.of(request))),
       ),
     ),
-    ...Object.entries(writes).map(([name, write]) =>
+    ...Object.entries(changes).map(([name, write]) =>
       api("POST", name, async ({ request, response }) => {
         const ctx = await contexts.of(request);
         if (!settings.allowsWrites)
           throw new HttpError(403, "this console is read-only; moldau.console.writes=true allows changes");
+        const input = await bodyOf(request);
         // A change that fails may have been made in part.
-        const result = await prolonged(response, write(await bodyOf(request), ctx)).finally(() => ctx.cache.clear());
+        const result = await prolonged(response, write(input, ctx, request)).finally(() => ctx.cache.clear());
         // The cluster's audit log has the details, but the console's address instead of the browser's.
         log.info(
           { change: name, principal: ctx.principal, from: request.socket.remoteAddress },

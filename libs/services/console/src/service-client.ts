@@ -131,8 +131,8 @@ export class ServiceClient {
 
 function rejectionOf({ title, key }: ServiceOptions, { status, message, body }: ServiceFailure): HttpError {
   if (status < 300) return new HttpError(502, `the response of the ${title} is not JSON; check ${key}`);
-  // The browser would take 401 for the end of its own session.
-  if (status === 401) return new HttpError(403, `the ${title} has rejected the credentials of this console's user`);
+  // On 401, the browser has its session verified, and shows the login if the password has changed.
+  if (status === 401) return new HttpError(401, `the ${title} has rejected the credentials of this console's user`);
   if (status < 400 || message === undefined)
     return new HttpError(502, `the ${title} responded with status ${status}; check ${key}`);
   return new ServiceError(status, message, body!);

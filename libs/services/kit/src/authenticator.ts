@@ -56,6 +56,8 @@ export interface Authenticator {
   authenticate(request: IncomingMessage): Promise<Caller>;
   /** Authenticates the value of an `Authorization` header; `from` is the caller's address. */
   authenticateHeader(header: { authorization: string | undefined; from: string }): Promise<Caller>;
+  /** Makes the next authentication with this `Authorization` header contact the cluster, however recent the last one was. */
+  expire(authorization: string): void;
 }
 
 export const ANONYMOUS = "User:ANONYMOUS";
@@ -158,6 +160,11 @@ export function createAuthenticator(options: AuthenticatorOptions): Authenticato
     required,
     checkConnection,
     authenticateHeader,
+    expire(authorization) {
+      // The entry stays, so that the next verification does not count as a stranger's attempt.
+      const known = accepted.get(digest(authorization));
+      if (known !== undefined) known.untilMs = 0;
+    },
     async authenticate(request) {
       const { headers, socket } = request;
       checkConnection(socket);

@@ -32,6 +32,9 @@ export interface Pipeline {
 /** The query, connector, application or service to which an internal topic or group belongs. */
 export type Owner = Pick<PipelineStage, "kind" | "name">;
 
+/** What would be affected if a topic were emptied or deleted. */
+export type Dependents = Record<"readers" | "writers" | "owners", Owner[]>;
+
 /** What the pipeline finds wrong with a query, a connector or a group, whose own state may still be "running". */
 export interface Trouble {
   state: PipelineStage["state"];

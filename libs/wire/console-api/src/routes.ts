@@ -2,7 +2,7 @@
 import type { Balancer, BalancerMoveRow } from "./balancer";
 import type * as Connect from "./connect";
 import type * as Mirrors from "./mirrors";
-import type { Pipeline, PipelineQuery } from "./pipeline";
+import type { Dependents, Pipeline, PipelineQuery } from "./pipeline";
 import type { LoadSample } from "./process";
 import type * as Records from "./records";
 import type * as Registry from "./schemas";
@@ -53,6 +53,7 @@ export interface Reads {
   "hot-keys": Route<SkewQuery & { partition: number }, HotKeys>;
   /** The groups that read the topic, with their lag in that topic. */
   consumers: Route<PageQuery & { topic: string }, Page<View.GroupRow>>;
+  dependents: Route<{ topic: string }, Dependents>;
   record: Route<Records.RecordPlace & { topic: string; format: Records.WantedFormat }, Records.RecordDetail>;
   /** The whole record, in formats that preserve its content when it is produced again. */
   "record-draft": Route<Records.RecordPlace & { topic: string }, Records.RecordDraft>;
@@ -99,8 +100,11 @@ export interface Reads {
 export interface Runs {
   "validate-connector": Route<{ config: Connect.ConnectorConfig }, Connect.ConnectorKey[]>;
   "dry-run-connector": Route<{ config: Connect.ConnectorConfig }, Connect.DryRun>;
-  /** A new connector does not replace one with the same name. */
-  "save-connector": Route<{ config: Connect.ConnectorConfig; isNew: boolean }, void>;
+  /**
+   * `before` is the configuration on which an edit is based, and the edit is rejected if the connector no longer has it. It is
+   * null for a new connector, which does not replace one with the same name.
+   */
+  "save-connector": Route<{ config: Connect.ConnectorConfig; before: Connect.ConnectorConfig | null }, void>;
   "control-connector": Route<{ name: string; action: Connect.ConnectorAction }, void>;
 }
 

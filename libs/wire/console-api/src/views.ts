@@ -76,7 +76,7 @@ export interface PartitionRow {
 
 export interface Lag {
   lag: number | null;
-  /** Age of the oldest record that is not committed. */
+  /** Age of the oldest record that is not committed. It is 0 for a queue whose jobs are all delayed. */
   lagSeconds: number | null;
 }
 
@@ -88,6 +88,8 @@ export interface Queue {
   running: number | null;
   /** The jobs that wait for their retry backoff or the delivery delay. */
   delayed: number | null;
+  /** The age of the oldest unfinished job, even if it is not due yet. */
+  oldestSeconds: number | null;
   /** The jobs that have failed, and whose dead letters are not written yet. */
   deadLettersPending: number | null;
   /** `records` counts the letters that were not replayed. */
@@ -139,7 +141,7 @@ export interface Rebalance {
 }
 
 /** For a share group, `committed` is the start offset. */
-export interface OffsetRow extends Lag, Partial<Pick<Queue, "waiting" | "running" | "delayed">> {
+export interface OffsetRow extends Lag, Partial<Pick<Queue, "waiting" | "running" | "delayed" | "oldestSeconds">> {
   topic: string;
   partition: number;
   committed: number | null;

@@ -78,6 +78,19 @@ export async function checkConnect(
     assert.equal((await configOf("page views"))["transforms.stamp.replacement"], "views");
   });
 
+  await tester.check("an edit does not undo one that another tab has saved meanwhile", async () => {
+    const other = await tester.anotherTab();
+    for (const tab of [tester, other]) await tab.open(cluster, "connectors/page%20views/edit");
+    await fieldOf(other, "quickstart").fill("users");
+    await other.press("Save");
+    await other.page.locator(".facts").waitFor();
+    await other.page.close();
+    await fieldOf(tester, "kafka.topic").fill("other-views");
+    await tester.press("Save");
+    await tester.sees("another edit has changed quickstart since", page.getByRole("alert"));
+    assert.equal((await configOf("page views")).quickstart, "users");
+  });
+
   await tester.check("a failed connector shows its error with the record", async () => {
     await cluster.admin.createTopic({ name: "refunds", partitions: 1, replicationFactor: 1 });
     const producer = createProducer(cluster.client);

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Tester } from "../browser";
 import { send } from "../data/records";
-import { type Cluster, passwordOf, temporaryFolder, upIn } from "../programs";
+import { type Cluster, passwordOf, post, statusOf, temporaryFolder, upIn } from "../programs";
 import { cellsOf, runSql } from "./sql";
 
 const WRITES = "moldau.console.writes=true";
@@ -23,6 +23,7 @@ export async function checkLogins(tester: Tester): Promise<void> {
   await admin.alterUserScramCredentials([{ user: "alice", mechanism: "SCRAM-SHA-512", password: "tea" }]);
   const allowed = { principal: "User:alice", host: "*", permission: "allow", patternType: "literal" } as const;
   await admin.createAcls([{ ...allowed, operation: "read", resourceType: "topic", resourceName: "orders" }]);
+  await checkChangeElsewhere(tester, cluster);
   await checkTabs(tester, cluster);
   await checkPasswordChange(tester, cluster);
   await tester.leave();
@@ -72,8 +73,38 @@ async function checkTabs(first: Tester, cluster: Cluster): Promise<void> {
   });
 }
 
+async function checkChangeElsewhere(tester: Tester, cluster: Cluster): Promise<void> {
+  const setPassword = (password: string) =>
+    cluster.admin.alterUserScramCredentials([{ user: "bob", mechanism: "SCRAM-SHA-512", password }]);
+  await setPassword("before Connectors");
+
+  await tester.check("a user without permissions is not told that the cluster has no topics", async () => {
+    await tester.open(cluster, "topics");
+    await tester.logIn("bob", "before Connectors");
+    await tester.sees("No topics that you may see");
+  });
+
+  await tester.check("a password that was changed elsewhere leads to the login, and not to an error", async () => {
+    for (const [section, password] of [
+      ["Connectors", "before Schemas"],
+      ["Schemas", "last"],
+    ] as const) {
+      await setPassword(password);
+      await tester.page.getByRole("link", { name: section }).click();
+      // The periodic verification would end the session only after a minute.
+      await tester.page.getByText("Log in as a user").waitFor({ timeout: 30_000 });
+      await tester.open(cluster, "topics");
+      await tester.logIn("bob", password);
+    }
+    await tester.press("Log out");
+    await tester.sees("Log in as a user");
+  });
+}
+
 async function checkPasswordChange(tester: Tester, cluster: Cluster): Promise<void> {
-  await tester.check("the services work after the administrator's password has changed", async () => {
+  await tester.check("the services and the session go on after the administrator's password has changed", async () => {
+    const login = await post(`${cluster.url}api/login`, { user: "admin", password: passwordOf(cluster) });
+    const otherSession = { "moldau-session": ((await login.json()) as { session: string }).session };
     await tester.open(cluster, "access");
     await tester.rows
       .filter({ hasText: "admin" })
@@ -81,16 +112,15 @@ async function checkPasswordChange(tester: Tester, cluster: Cluster): Promise<vo
       .getByRole("button", { name: /password/i })
       .click();
     await tester.submit("Save", { password: "a new password" });
-    await tester.press("Log out");
-    await tester.logIn("admin", "a new password");
+    assert.equal(await statusOf(`${cluster.url}api/topics`, otherSession), 401);
     // The SQL server is running, and the other two start now.
     await tester.open(cluster, "sql");
     await runSql(tester, "CREATE STREAM payroll AS SELECT * FROM salaries;");
     await tester.sees(/^Finished in/);
     await tester.open(cluster, "connectors");
-    await tester.sees("No connectors yet");
+    await tester.sees("No connectors that you may see");
     await tester.open(cluster, "schemas");
-    await tester.sees("No schemas yet");
+    await tester.sees("No schemas that you may see");
     await tester.open(cluster, "");
     for (const check of ["sql", "connect", "registry", "queries"])
       await tester.page.locator(`[data-check=${check}][data-status=ok]`).waitFor();
@@ -153,9 +183,9 @@ async function checkTokens(tester: Tester, data: string): Promise<void> {
     await tester.sees(/alice/, page.getByRole("alert"));
     assert.deepEqual(await cellsOf(tester), ["of orders"]);
     await tester.open(cluster, "schemas");
-    await tester.sees("No schemas yet");
+    await tester.sees("No schemas that you may see");
     await tester.open(cluster, "connectors");
-    await tester.sees("No connectors yet");
+    await tester.sees("No connectors that you may see");
     await tester.press("Log out");
     await tester.sees("Log in as a user");
   });

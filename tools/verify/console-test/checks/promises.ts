@@ -26,9 +26,10 @@ export function checkVisibleSearch(tester: Tester, cluster: Cluster): Promise<vo
     await cluster.admin.createTopic({ name: topic, partitions: 1 });
     await send(
       cluster,
-      ["ada", "grace"].map((value) => ({ topic, value })),
+      ["ada", "grace"].map((value) => ({ topic, key: "customer-1234567", value })),
     );
     await tester.open(cluster, `topics/${topic}`);
+    await tester.look("records with keys");
     await box.fill("ada");
     await page.keyboard.press("Enter");
     await tester.sees("1 found");
@@ -197,9 +198,21 @@ function checkConnector(tester: Tester, cluster: Cluster): Promise<void> {
   });
 }
 
-function checkDeletion(tester: Tester, cluster: Cluster): Promise<void> {
+async function checkDeletion(tester: Tester, cluster: Cluster): Promise<void> {
   const { admin } = cluster;
-  return tester.check("deleting a topic names its schedules, and removes them or keeps them in sight", async () => {
+  await tester.check("deleting a topic names what writes it, and the schedules that it stores", async () => {
+    for (const [topic, warning] of Object.entries({
+      "dlq.mails": "It is written by queue mails",
+      views: "It is written by connector views",
+      "schedules.tickets": "It stores 1 schedule: digest",
+    })) {
+      await tester.open(cluster, `topics/${topic}`);
+      await tester.press("Delete");
+      await tester.sees(warning, tester.dialog);
+    }
+  });
+
+  await tester.check("deleting a topic names its schedules, and removes them or keeps them in sight", async () => {
     for (const topic of ["kept", "removed"]) {
       await admin.createTopic({ name: topic, partitions: 1 });
       await (await startSchedule({ ...cluster.client, topic, name: "yearly", cron: "0 0 1 1 *" })).close();

@@ -79,7 +79,7 @@ export async function checkRights(tester: Tester): Promise<void> {
 
   await tester.check("the schema registry gets the same login", async () => {
     await tester.open(cluster, "schemas");
-    await tester.sees("No schemas yet");
+    await tester.sees("No schemas that you may see");
   });
 
   await tester.check("a session ends with the logout", async () => {

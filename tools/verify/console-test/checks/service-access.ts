@@ -40,7 +40,7 @@ async function checkClosed(tester: Tester, reason: string, args: string[]): Prom
       await tester.look("sql read-only");
     }
     await tester.open(cluster, "connectors");
-    await tester.sees("No connectors yet");
+    await tester.sees("No connectors that you may see");
     assert(await tester.page.getByRole("button", { name: "New connector" }).isDisabled());
   });
   await tester.leave();
@@ -100,9 +100,9 @@ async function checkSecured(tester: Tester): Promise<void> {
     await tester.sees(/alice/, alert);
     assert.deepEqual(await cellsOf(tester), ["of orders"]);
     await tester.open(cluster, "sql/queries");
-    await tester.sees("No persistent queries yet");
+    await tester.sees("No persistent queries that you may see");
     await tester.open(cluster, "connectors");
-    await tester.sees("No connectors yet");
+    await tester.sees("No connectors that you may see");
     const headers = await session();
     assert.equal(await statusOf(`${api}connector?name=users`, headers), 403);
     assert.equal((await post(`${api}control-connector`, { name: "users", action: "pause" }, headers)).status, 403);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { createShareConsumer } from "@moldau/client";
 import { until } from "../../../support/cluster";
 import type { Tester } from "../browser";
+import { HOUR_MS } from "../data/queues";
 import { send } from "../data/records";
 import { temporaryFolder, up } from "../programs";
 import { runSql } from "./sql";
@@ -59,6 +60,19 @@ export async function checkStates(tester: Tester): Promise<void> {
     await tester.seesFacts({ State: "stable" });
     await receivesJob();
     await worker.close();
+  });
+
+  await tester.check("a queue whose jobs are not due yet is not behind", async () => {
+    const topic = "reminders";
+    await admin.createQueue({ name: topic, partitions: 1 });
+    await send(cluster, [{ topic, value: "job", timestampMs: Date.now() - 600_000, delayMs: HOUR_MS }]);
+    await tester.open(cluster, `groups/${topic}`);
+    await tester.seesFacts({ Delayed: "1", "Oldest job": /^1\d min$/ });
+    for (const path of ["groups", `topics/${topic}/consumers`]) {
+      await tester.open(cluster, path);
+      await tester.sees(/^0 s$/, tester.rows.filter({ hasText: topic }));
+    }
+    await admin.cancelJobs(topic, { state: "delayed" });
   });
 
   await tester.check("a query that has skipped a record runs, and has an incident on each page", async () => {

@@ -108,7 +108,7 @@ export async function checkTopics(tester: Tester, cluster: Cluster): Promise<voi
     await tester.sees("There are no records here");
     assert.deepEqual([await recordsOf(cluster, topic, 0), await recordsOf(cluster, topic, 1)], [[], []]);
     await tester.press("Delete");
-    await tester.sees(`It is read by 1 group: returns ${MARKUP}`);
+    await tester.sees(`It is read by group returns ${MARKUP}`);
     await tryWith("returns");
     await tester.look("delete topic");
     assert(await exists());

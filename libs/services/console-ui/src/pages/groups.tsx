@@ -58,6 +58,11 @@ function behindBy({ lag, lagSeconds }: Lag) {
   return <span class={(lagSeconds ?? 0) >= NOTABLE_LAG_SECONDS ? "late" : undefined}>{seconds(lagSeconds)}</span>;
 }
 
+/** An old job is marked as late only if its queue is behind. */
+function oldestJob(of: Lag, oldestSeconds: number | null | undefined) {
+  return of.lag !== 0 && of.lagSeconds !== oldestSeconds ? seconds(oldestSeconds) : behindBy(of);
+}
+
 /** Lists a group's first topics. It omits repartition topics, whose long names would hide the topics that the user knows. */
 function topicsOf({ id, topics }: GroupRow): string {
   const known = topics.filter((name) => !(name.startsWith(`${id}-`) && name.endsWith("-repartition")));
@@ -68,7 +73,7 @@ function topicsOf({ id, topics }: GroupRow): string {
 export const groupList: ListProps<"groups"> = {
   name: "groups",
   params: {},
-  empty: "No groups yet. They appear when a consumer joins or commits.",
+  empty: "No groups that you may see. They appear when a consumer joins or commits.",
   keyOf: ({ id }) => id,
   columns: [
     {
@@ -140,13 +145,13 @@ const queueColumns: Column<OffsetRow>[] = [
   { title: "Waiting", look: "number", cell: ({ waiting }) => count(waiting) },
   { title: "Running", look: "number", cell: ({ running }) => count(running) },
   { title: "Delayed", look: "number", cell: ({ delayed }) => count(delayed) },
-  { title: "Oldest job", look: "number", cell: behindBy },
+  { title: "Oldest job", look: "number", cell: (row) => oldestJob(row, row.oldestSeconds) },
 ];
 
 /** The figures above the tabs: the lag of an ordinary group, or the job counts of a share group. */
 function progressOf(group: Group) {
   if (group.queue === null) return { "Behind by": behindBy(group), Lag: count(group.lag) };
-  const { waiting, running, delayed, deadLetters } = group.queue;
+  const { waiting, running, delayed, oldestSeconds, deadLetters } = group.queue;
   return {
     Waiting: count(waiting),
     Running: count(running),
@@ -160,7 +165,7 @@ function progressOf(group: Group) {
         {UNKNOWN}
       </span>
     ),
-    "Oldest job": behindBy(group),
+    "Oldest job": oldestJob(group, oldestSeconds),
   };
 }
 

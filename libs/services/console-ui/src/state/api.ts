@@ -24,7 +24,7 @@ const SESSION = "moldau-session";
  */
 let sessionId = localStorage.getItem(SESSION) ?? "";
 
-/** `session`: the session has changed or ended. `changed`: something was written, so the displayed data is stale. */
+/** `session`: the session has changed, or may have ended. `changed`: something was written, so the displayed data is stale. */
 export const events = new EventTarget();
 
 export class ApiError extends Error {

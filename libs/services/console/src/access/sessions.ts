@@ -35,6 +35,17 @@ export class Sessions {
     return session?.authorization;
   }
 
+  /** Continues a session with other credentials of the same user. */
+  renew(id: string, authorization: string): void {
+    const session = this.byId.get(id);
+    if (session !== undefined) session.authorization = authorization;
+  }
+
+  /** The credentials of all sessions of a user. */
+  credentialsOf(principal: string): string[] {
+    return [...this.byId.values()].filter((each) => each.principal === principal).map((each) => each.authorization);
+  }
+
   end(id: string): void {
     this.byId.delete(id);
   }

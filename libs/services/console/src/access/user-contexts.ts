@@ -1,4 +1,6 @@
 import type { IncomingMessage } from "node:http";
+import { setTimeout as delay } from "node:timers/promises";
+import { timerMs } from "@moldau/base";
 import type { ConsoleSettings, Session } from "@moldau/console-api";
 import { basicAuthorization } from "@moldau/http-client";
 import {
@@ -9,7 +11,7 @@ import {
   PermissionCache,
   validateInput,
 } from "@moldau/services-kit";
-import { Type } from "@moldau/validation";
+import { nullable, Type } from "@moldau/validation";
 import { text } from "../input";
 import type { ClusterReports } from "../cluster-reports";
 import { TtlCache } from "../ttl-cache";
@@ -21,9 +23,12 @@ import { UserContext } from "./user-context";
 const CONTEXTS_MAX = 32;
 /** A user's connections are closed after this idle time, which is longer than any request. */
 const IDLE_MS = 60_000;
+/** A gateway learns of a new password shortly after the controller has stored it. */
+const PROPAGATION_WAITS_MS = [100, 400, 1_500];
 
 const tokenInput = Type.Object({ token: Type.Optional(text) });
 const passwordInput = Type.Object({ user: text, password: text });
+const changeInput = Type.Object({ user: text, password: nullable(text) });
 
 /** Identifies the user of a request, and keeps a `UserContext` for each active user. */
 export class UserContexts {
@@ -59,8 +64,16 @@ export class UserContexts {
     return ctx;
   }
 
+  /** Works like `of`, but verifies the credentials with the cluster even if it has accepted them within the last minute. */
+  async verifiedOf(request: IncomingMessage): Promise<UserContext> {
+    const authorization = this.sessions.use(sessionIdOf(request), performance.now());
+    if (authorization !== undefined) (await this.authenticator()).expire(authorization);
+    return this.of(request);
+  }
+
+  /** The browser requests this after each 401, to learn whether the session has ended or only one service rejects it. */
   async sessionOf(request: IncomingMessage): Promise<Session> {
-    const ctx = await this.of(request).catch((error: unknown) => {
+    const ctx = await this.verifiedOf(request).catch((error: unknown) => {
       if (!isUnauthorized(error)) throw error;
     });
     return {
@@ -83,6 +96,24 @@ export class UserContexts {
     this.sessions.end(sessionIdOf(request));
   }
 
+  /**
+   * Follows a change or removal of a password that `request` has made. Users who have changed their own password continue
+   * with the new one. The user's other sessions are verified at their next request, which ends those with the old password.
+   */
+  async followPasswordChange(request: IncomingMessage, input: unknown): Promise<void> {
+    const { user, password } = validateInput(changeInput, input);
+    const id = sessionIdOf(request);
+    const credentials = this.sessions.credentialsOf(`User:${user}`);
+    const own = this.sessions.use(id, performance.now());
+    if (password !== null && own?.startsWith("Basic ") && credentials.includes(own)) {
+      const renewed = basicAuthorization(user, password);
+      await this.waitUntilAccepted(request, renewed);
+      this.sessions.renew(id, renewed);
+    }
+    const authenticator = await this.authenticator();
+    for (const each of credentials) authenticator.expire(each);
+  }
+
   async close(): Promise<void> {
     this.isClosed = true;
     clearInterval(this.sweeping);
@@ -100,6 +131,19 @@ export class UserContexts {
       this.logOut(request);
       // The response omits WWW-Authenticate, which would open the browser's own dialog.
       throw new HttpError(401, rejectionOf(authorization));
+    }
+  }
+
+  /** Gives up silently, because the password has been changed either way, and the session's next request reports the failure. */
+  private async waitUntilAccepted({ socket }: IncomingMessage, authorization: string): Promise<void> {
+    const authenticator = await this.authenticator();
+    for (const waitMs of PROPAGATION_WAITS_MS) {
+      try {
+        await authenticator.authenticateHeader({ authorization, from: socket.remoteAddress ?? "" });
+        return;
+      } catch {
+        await delay(timerMs(waitMs));
+      }
     }
   }
 

@@ -1,9 +1,16 @@
-import type { ConnectorAction, ConnectorKey, DryRun } from "@moldau/console-api";
+import type { ConnectorAction, ConnectorConfig, ConnectorKey, DryRun } from "@moldau/console-api";
 import { connectorPath, pluginPath } from "@moldau/http-client";
-import { type Method, validateInput } from "@moldau/services-kit";
-import { stringEnum, stringMap, Type } from "@moldau/validation";
+import { HttpError, type Method, validateInput } from "@moldau/services-kit";
+import { nullable, stringEnum, stringMap, Type } from "@moldau/validation";
 import type { Readers, Runners } from "../pages/page";
-import { connectorErrorOf, type Definition, type RecordError, segment, type Validation } from "./worker-api";
+import {
+  connectorErrorOf,
+  type Definition,
+  type Overview,
+  type RecordError,
+  segment,
+  type Validation,
+} from "./worker-api";
 
 /** Kafka's limit for a request. The worker may have to test a connection, or wait for a rebalance. */
 const RUN_TIMEOUT_MS = 90_000;
@@ -17,7 +24,7 @@ const actions: Record<ConnectorAction, [Method, path: string]> = {
 
 const config = stringMap(Type.String());
 const configInput = Type.Object({ config });
-const saveInput = Type.Object({ config, isNew: Type.Boolean() });
+const saveInput = Type.Object({ config, before: nullable(config) });
 const nameInput = Type.Object({ name: segment });
 const classInput = Type.Object({ "connector.class": segment });
 const keysInput = Type.Object({ className: segment });
@@ -60,10 +67,20 @@ export const connectorRuns: Runners = {
   },
 
   async "save-connector"(input, { connect }) {
-    const { config, isNew } = validateInput(saveInput, input);
+    const { config, before } = validateInput(saveInput, input);
     const { name } = validateInput(nameInput, config);
-    if (isNew) await connect.json("/connectors", request("POST", { name, config }));
-    else await connect.json(`${connectorPath(name)}/config`, request("PUT", config));
+    if (before === null) {
+      await connect.json("/connectors", request("POST", { name, config }));
+      return;
+    }
+    // Connect's API has no conditional update, so the console compares the configurations itself.
+    const changed = changedKeys(before, (await connect.json<Overview["info"]>(connectorPath(name))).config);
+    if (changed.length > 0)
+      throw new HttpError(
+        409,
+        `another edit has changed ${changed.join(", ")} since this form was opened, and saving would undo it; reload the page, and repeat your edit`,
+      );
+    await connect.json(`${connectorPath(name)}/config`, request("PUT", config));
   },
 
   async "control-connector"(input, { connect }) {
@@ -72,6 +89,10 @@ export const connectorRuns: Runners = {
     await connect.json(connectorPath(name) + path, request(method));
   },
 };
+
+function changedKeys(before: ConnectorConfig, now: ConnectorConfig): string[] {
+  return Object.keys({ ...before, ...now }).filter((key) => before[key] !== now[key]);
+}
 
 function request(method: Method, body?: object) {
   return { method, body, signal: AbortSignal.timeout(RUN_TIMEOUT_MS) };

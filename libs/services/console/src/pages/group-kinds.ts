@@ -4,6 +4,7 @@ import type { GroupKind, Queue, Subtopology } from "@moldau/console-api";
 import {
   type GroupLag,
   type PartitionLag,
+  type QueuePartition,
   type QueueSummary,
   readGroupLag,
   readQueue,
@@ -22,8 +23,9 @@ export interface AnyGroup extends Pick<
   members: (Pick<GroupLag["members"][number], "memberId" | "instanceId" | "clientId" | "host" | "assignment"> & {
     tasks?: string;
   })[];
-  /** For a share group, `committed` is the start offset, and `lagSeconds` the age of the oldest unfinished job. */
-  partitions: (Omit<PartitionLag, "memberId" | "host"> & Partial<Pick<Queue, "waiting" | "running" | "delayed">>)[];
+  /** For a share group, `committed` is the start offset. */
+  partitions: (Omit<PartitionLag, "memberId" | "host"> &
+    Partial<Pick<Queue, "waiting" | "running" | "delayed" | "oldestSeconds">>)[];
   queue: Queue | null;
   topology: Subtopology[] | null;
 }
@@ -81,23 +83,29 @@ function tasksOf({ tasks }: StreamsGroupMember): string {
 }
 
 function fromQueue(summary: QueueSummary): AnyGroup {
-  const { waiting, running, delayed, deadLettersPending, deadLetters, deadLetterProblem } = summary;
+  const { waiting, running, delayed, oldestSeconds, deadLettersPending, deadLetters, deadLetterProblem } = summary;
+  const lagsSeconds = summary.partitions.flatMap((at) => lagSecondsOf(at) ?? []);
   return {
     ...summary,
     kind: "share",
     state: summary.isPaused ? "Paused" : summary.state,
     protocol: summary.assignor,
     rebalances: [],
-    lagSeconds: summary.oldestSeconds,
+    lagSeconds: lagsSeconds.length === 0 ? null : Math.max(...lagsSeconds),
     members: summary.members.map((member) => ({ ...member, instanceId: null })),
     partitions: summary.partitions.map((at) => ({
       ...at,
       committed: at.startOffset,
       end: null,
       clientId: null,
-      lagSeconds: at.oldestSeconds,
+      lagSeconds: lagSecondsOf(at),
     })),
-    queue: { waiting, running, delayed, deadLettersPending, deadLetters, deadLetterProblem },
+    queue: { waiting, running, delayed, oldestSeconds, deadLettersPending, deadLetters, deadLetterProblem },
     topology: null,
   };
+}
+
+/** Jobs that are not due yet do not make a queue late, however old they are. */
+function lagSecondsOf({ lag, delayed, oldestSeconds }: QueuePartition): number | null {
+  return lag !== null && lag === delayed ? 0 : oldestSeconds;
 }

@@ -50,6 +50,6 @@ async function stagesIfKnown(ctx: UserContext) {
 }
 
 /** Only Apache Kafka lacks this call, and the console runs in a node of Moldau. */
-function pipelineOf({ cache, pipelineAdmin }: UserContext) {
+export function pipelineOf({ cache, pipelineAdmin }: UserContext) {
   return cache.get("pipeline", async () => (await pipelineAdmin.describePipeline({ stages: true }))!);
 }

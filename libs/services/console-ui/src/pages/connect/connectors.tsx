@@ -57,7 +57,13 @@ function ConnectorsPage() {
           New connector
         </RunButton>
       </Heading>
-      <List name="connectors" params={{}} columns={columns} keyOf={({ name }) => name} empty="No connectors yet." />
+      <List
+        name="connectors"
+        params={{}}
+        columns={columns}
+        keyOf={({ name }) => name}
+        empty="No connectors that you may see."
+      />
     </>
   );
 }

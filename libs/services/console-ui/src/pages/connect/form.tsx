@@ -73,7 +73,7 @@ export function ConnectorForm({ initial, definitions, isNew }: FormProps) {
     setPreview(await run("dry-run-connector", { config })),
   );
   const save = validatedActionOf("Saving…", async (config, warnings) => {
-    await run("save-connector", { config, isNew });
+    await run("save-connector", { config, before: isNew ? null : initial });
     const name = config.name!.trim();
     savedWarnings.set(name, warnings);
     location.hash = href(["connectors", name]);

@@ -70,7 +70,7 @@ export function PipelinePage() {
 
 function emptyText(wanted: string): string {
   return wanted === ""
-    ? "No pipeline yet. Producers, consumers, queries and connectors appear when they use a topic."
+    ? "No pipeline that you may see. Producers, consumers, queries and connectors appear when they use a topic."
     : `No stage that you may see matches “${visible(wanted)}”.`;
 }
 

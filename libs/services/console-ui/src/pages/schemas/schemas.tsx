@@ -30,7 +30,7 @@ export function SchemasPage() {
         params={{}}
         columns={columns}
         keyOf={({ subject }) => subject}
-        empty="No schemas yet. Register one here, or let a producer register its own."
+        empty="No schemas that you may see. Register one here, or let a producer register its own."
       />
     </>
   );

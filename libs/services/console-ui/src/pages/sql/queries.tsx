@@ -48,7 +48,7 @@ export function Queries() {
       params={{}}
       columns={columns}
       keyOf={(row) => row.id}
-      empty="No persistent queries yet. CREATE STREAM … AS SELECT and CREATE TABLE … AS SELECT start one."
+      empty="No persistent queries that you may see. CREATE STREAM … AS SELECT and CREATE TABLE … AS SELECT start one."
       summary={(rows) => {
         const opened = rows.find((row) => row.id === id);
         return (

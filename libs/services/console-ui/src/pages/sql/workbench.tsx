@@ -152,7 +152,7 @@ interface SourcesProps extends Pick<SqlCatalog, "sources"> {
 function Sources({ sources, insertSource, insertColumn }: SourcesProps) {
   const [filter, setFilter] = useState("");
   const [opened, setOpened] = useState<string | null>(null);
-  if (sources.length === 0) return <p class="empty">No streams, tables or topics yet.</p>;
+  if (sources.length === 0) return <p class="empty">No streams, tables or topics that you may see.</p>;
   const found = sources.filter(({ name }) => name.toLowerCase().includes(filter.trim().toLowerCase()));
   return (
     <>

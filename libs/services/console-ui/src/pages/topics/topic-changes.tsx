@@ -7,8 +7,8 @@ import { Change, Field, type Fields, Select } from "../../parts/forms";
 import { write } from "../../state/api";
 import { useRead } from "../../state/hooks";
 import { href } from "../../state/route";
-import { visible } from "../../text/layout";
 import { count, plural } from "../../text/units";
+import { Dependents, Schedules } from "./dependents";
 
 /** The prefix of the form fields that hold configuration keys. */
 const CONFIG = "config:";
@@ -165,27 +165,8 @@ export function TopicChanges({ topic: found }: { topic: Topic }) {
   );
 }
 
-/** Names the schedules that send jobs to the topic. A user who may not read them sees none. */
-function Schedules({ topic }: { topic: string }) {
-  const { data } = useRead("schedules", { topic, size: 5 }, { refreshes: false });
-  if (data === undefined || data.total === 0) return null;
-  return (
-    <>
-      <p class="notice warn">
-        It gets jobs from {plural(data.total, "schedule")}: {visible(data.rows.map(({ name }) => name).join(", "))}
-        {data.total > data.rows.length && ", …"}
-      </p>
-      <label class="check">
-        <input type="checkbox" name="removesSchedules" defaultChecked />
-        Also remove the schedules, which would otherwise keep trying to send jobs
-      </label>
-    </>
-  );
-}
-
-/** Names the groups that would be affected, and requires the topic's name. */
+/** Names what would be affected, and requires the topic's name. */
 function Confirmation({ topic }: { topic: string }) {
-  const { data } = useRead("consumers", { topic, size: 5 }, { refreshes: false });
   return (
     <>
       {topic.startsWith("_") && (
@@ -199,12 +180,7 @@ function Confirmation({ topic }: { topic: string }) {
         }
         required
       />
-      {data !== undefined && data.total > 0 && (
-        <p class="notice warn">
-          It is read by {plural(data.total, "group")}: {visible(data.rows.map(({ id }) => id).join(", "))}
-          {data.total > data.rows.length && ", …"}
-        </p>
-      )}
+      <Dependents topic={topic} />
     </>
   );
 }

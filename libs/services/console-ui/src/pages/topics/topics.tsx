@@ -26,7 +26,7 @@ export const topicList: ListProps<"topics"> = {
   params: {},
   empty: (
     <>
-      No topics yet. <code>moldau topic create orders</code> makes one.
+      No topics that you may see. <code>moldau topic create orders</code> makes one.
     </>
   ),
   keyOf: ({ name }) => name,
