@@ -113,7 +113,7 @@ A node reports all configuration problems together, each with its source:
 | Problem | Result |
 | --- | --- |
 | A value is invalid, or enables an [unsupported feature](compatibility.md). | Startup fails. |
-| A key is a misspelling of a known key, such as \`authoriser.class.name\`, or is an unknown \`moldau.*\` key. | Startup fails, also that of an HTTP service. |
+| A key is a misspelling of a known key, such as \`authoriser.class.name\`, misspells its listener's name, or is an unknown \`moldau.*\` key. | Startup fails, also that of an HTTP service. |
 | Another key is unknown, such as a plug-in's, exists only in older versions of Kafka, or is set twice (the last value applies). | The node logs a warning. With \`--strict\`, or for an unknown key passed with \`-o\`, startup fails. |
 | A key has no effect in Moldau. | The node logs a warning. |
 

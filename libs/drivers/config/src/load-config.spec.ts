@@ -33,6 +33,18 @@ describe("files", () => {
     expect(message).toContain(`log.segment.bytes: "1kb" is not a whole number (of bytes) (file ${path} line 4)`);
   });
 
+  it("stops the start for a key whose listener is misspelled, but not for that of another node", () => {
+    const load = (listener: string) => () =>
+      loadConfig({
+        overrides: options(
+          ["listener.security.protocol.map", "PLAINTEXT:PLAINTEXT,EXTERNAL:SSL,CLIENT1:SSL,SSL:SSL"],
+          [`listener.name.${listener}.ssl.client.auth`, "required"],
+        ),
+      });
+    expect(load("extrenal")).toThrow("there is no listener extrenal; did you mean external?");
+    for (const listener of ["external", "internal", "client2", "sasl"]) expect(load(listener)).not.toThrow();
+  });
+
   it.each([
     ["authoriser.class.name", "did you mean authorizer.class.name?"],
     ["authorizer.class", "did you mean authorizer.class.name?"],

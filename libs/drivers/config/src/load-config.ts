@@ -35,7 +35,7 @@ import { mountedConfigFile } from "./sources/mounted-files";
 import { CONFIG_DIR, configFileAt } from "./sources/node-folder";
 import { readConfigFile } from "./sources/read-config-file";
 import { settingsOfShell } from "./sources/shell-variables";
-import { fatalKeyProblem, unknownKeyWarning } from "./unknown-keys";
+import { fatalKeyProblem, misspelledListenerProblem, unknownKeyWarning } from "./unknown-keys";
 
 export interface ConfigSources {
   /** A .properties, .yaml or .json file, or a directory with node.properties. */
@@ -307,6 +307,10 @@ function contradictions(given: ReadonlyMap<string, ExplicitValue>): string[] {
     if (found === undefined) continue;
     const wrong = listenerProblems(found.value, protocols);
     problems.push(...wrong.map((each) => `${key}: ${each} (${found.where})`));
+  }
+  for (const [key, { where }] of given) {
+    const wrong = misspelledListenerProblem(key, [...protocols.keys()]);
+    if (wrong) problems.push(`${wrong} (${where})`);
   }
   if (problems.length === 0) {
     const config = configOf(new Map([...given].map(([key, { value: text }]) => [key, text])));

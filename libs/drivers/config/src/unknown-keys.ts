@@ -1,7 +1,13 @@
 // Judges the keys that have no definition. Most are harmless, because Kafka's files also contain keys of plug-ins, vendors and
 // older versions. A misspelling is not: the setting that the user has asked for, such as an authorizer, would be missing.
-import { misspelledKey, nearestName, unknownOwnKeyText } from "@moldau/base";
-import { brokerConfigDefinitions, brokerDefinitionOf, judgementOf, topicConfigDefinitions } from "@moldau/config-keys";
+import { editDistance, misspelledKey, nearestName, unknownOwnKeyText } from "@moldau/base";
+import {
+  brokerConfigDefinitions,
+  brokerDefinitionOf,
+  judgementOf,
+  listenerKeyOf,
+  topicConfigDefinitions,
+} from "@moldau/config-keys";
 
 const LISTENER = "listener.name";
 /** These keys are rejected, so they have no definition. */
@@ -10,6 +16,8 @@ const POLICY_KEYS = ["create.topic.policy.class.name", "alter.config.policy.clas
 const LIKE_AUTHORIZER = /^(?:(?:acl|broker|security|server)\.)?authori[sz](?:er|ation)\.(?:class|name|class\.name)$/;
 /** Charts and applications put this before Kafka's keys, and users copy it from there. */
 const PRODUCT = "kafka.";
+/** Shorter names of listeners, such as `ssl` and `sasl`, differ by one letter on purpose. */
+const LISTENER_LETTERS_MIN = 5;
 
 /** Why a key without a definition prevents the start; undefined if it does not. */
 export function fatalKeyProblem(key: string): string | undefined {
@@ -45,6 +53,19 @@ export function meantKey(key: string): string | undefined {
     return meant === key ? undefined : meant;
   }
   return undefined;
+}
+
+/**
+ * Why a key for one listener prevents the start: its listener does not exist, but differs from one of `listeners` by one letter. Nodes
+ * can share a file, so a key for another listener, also for one with another number, is no mistake.
+ */
+export function misspelledListenerProblem(key: string, listeners: readonly string[]): string | undefined {
+  const name = listenerKeyOf(key)?.listener.toLowerCase();
+  const known = listeners.map((each) => each.toLowerCase());
+  const withoutDigits = (text: string) => text.replace(/\d/g, "");
+  if (name === undefined || name.length < LISTENER_LETTERS_MIN || known.includes(name)) return undefined;
+  const meant = known.find((each) => editDistance(withoutDigits(name), withoutDigits(each), 2) === 1);
+  return meant && `${key}: there is no listener ${name}; did you mean ${meant}?`;
 }
 
 function meantPlainKey(key: string): string | undefined {
