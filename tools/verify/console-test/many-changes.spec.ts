@@ -1,5 +1,6 @@
 // Resets, and changes of schedules and of many jobs, through the console of a secured cluster whose leaders move. Each preview is
-// compared with what a worker or a client then sees.
+// compared with what a worker or a client then sees. The tests run in sequence, because Jest rejects a late `require` in
+// one concurrent test once another has ended.
 import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -95,7 +96,7 @@ async function createUsedQueue(name: string): Promise<void> {
   );
 }
 
-it.concurrent.each<[string, Pick<ResetQuery, "to" | "value">, number, number]>([
+it.each<[string, Pick<ResetQuery, "to" | "value">, number, number]>([
   ["earliest", { to: "earliest" }, 21, 0],
   ["past-the-oldest", { to: "offset", value: 1 }, 0, 1],
   ["middle", { to: "offset", value: 7 }, 15, 1],
@@ -119,7 +120,7 @@ it.concurrent.each<[string, Pick<ResetQuery, "to" | "value">, number, number]>([
   },
 );
 
-it.concurrent("the command's dry run counts the same jobs, and a preview expires when jobs finish", async () => {
+it("the command's dry run counts the same jobs, and a preview expires when jobs finish", async () => {
   const group = "reset-later";
   await createUsedQueue(group);
   const user = await logIn(group, ["group", group, "read"], ["topic", group, "read"]);
@@ -137,7 +138,7 @@ it.concurrent("the command's dry run counts the same jobs, and a preview expires
   await expect(user.write("reset", { group, ...preview })).rejects.toThrow("jobs have changed since the preview");
 });
 
-it.concurrent("a change of many jobs needs Read, and changes the previewed jobs while the leader moves", async () => {
+it("a change of many jobs needs Read, and changes the previewed jobs while the leader moves", async () => {
   const [group, total] = ["many", 20_000];
   await cluster.admin.createQueue({ name: group, partitions: 2, replicationFactor: 3 });
   const job = (n: number) => ({ topic: group, partition: n % 2, value: `job ${n}.`, delayMs: HOUR_MS });
@@ -176,7 +177,7 @@ it.concurrent("a change of many jobs needs Read, and changes the previewed jobs 
   expect(await unfinishedJobs(cluster, group)).toEqual([]);
 });
 
-it.concurrent("a change of a schedule needs its permissions, and happens once while leaders move", async () => {
+it("a change of a schedule needs its permissions, and happens once while leaders move", async () => {
   const [topic, name] = ["digests", "yearly"];
   const log = `schedules.${topic}`;
   const warnings: string[] = [];
@@ -224,7 +225,7 @@ it.concurrent("a change of a schedule needs its permissions, and happens once wh
   expect(await states()).toEqual([]);
 });
 
-it.concurrent("a topic that only has the name of a schedule log has no schedules", async () => {
+it("a topic that only has the name of a schedule log has no schedules", async () => {
   await cluster.admin.createTopic({ name: "schedules.trains", partitions: 1 });
   await send(cluster, [{ topic: "schedules.trains", key: "night", value: "22:05" }]);
   expect((await cluster.admin.listSchedules()).map(({ topic }) => topic)).not.toContain("trains");
