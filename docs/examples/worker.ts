@@ -37,8 +37,8 @@ async function main(): Promise<void> {
   }
   await admin.close();
 
-  const now = createConsumer({ bootstrap, groupId: "shipping", offsetReset: "earliest" });
-  const later = createConsumer({ bootstrap, groupId: "shipping-again", offsetReset: "earliest" });
+  const now = createConsumer({ bootstrap, groupId: "shipping" });
+  const later = createConsumer({ bootstrap, groupId: "shipping-again" });
   await now.subscribe(["orders"]);
   await later.subscribe(retries.topics);
   const options = {

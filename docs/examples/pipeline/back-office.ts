@@ -88,7 +88,7 @@ export async function clerk({ client }: Platform, signal: AbortSignal): Promise<
 
 /** A consumer that prints the sessions. */
 export async function dashboard({ client }: Platform, signal: AbortSignal): Promise<void> {
-  const consumer = createConsumer({ ...client, groupId: "dashboard", isolation: "read_committed" });
+  const consumer = createConsumer({ ...client, groupId: "dashboard" });
   const print = typed({ value: json<Session>() }, ({ value }) => console.log(`session ${JSON.stringify(value)}`));
   try {
     await consumer.subscribe(["sessions"]);

@@ -43,6 +43,7 @@ export type * from "./key-definition";
 export * from "./timer-ms";
 export * from "./topic-name";
 export { formatProperties, parseProperties, type PropertiesEntry } from "./properties";
+export * from "./unknown-option";
 export * from "./version";
 export * from "./words";
 export * from "./prefixed-pattern";

@@ -76,7 +76,12 @@ export async function traceRecord(session: Session, topic: string): Promise<Prob
   }
   send.end({ "messaging.destination.name": topic, "messaging.kafka.offset": at.offset });
   const poll = open(`poll ${topic}`, "client", whole.spanId);
-  const consumer = client.createConsumer({ ...common, traceparent: () => poll.traceparent });
+  // An open transaction of another producer must not hide the record.
+  const consumer = client.createConsumer({
+    ...common,
+    isolation: "read_uncommitted",
+    traceparent: () => poll.traceparent,
+  });
   try {
     await consumer.assign([{ topic, ...at }]);
     const records = await consumer.poll(READ_MS, 1);

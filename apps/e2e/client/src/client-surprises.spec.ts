@@ -87,7 +87,12 @@ describe.each(["classic", "consumer"] as const)("a member of a %s group", (group
     const name = `${groupProtocol}-pattern`;
     await withAdmin((admin) => admin.createTopic({ name: `${name}-1`, partitions: 1 }));
     await write(`${name}-1`, ["before"]);
-    const consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: name, groupProtocol });
+    const consumer = createConsumer({
+      bootstrap: cluster.bootstrap,
+      groupId: name,
+      groupProtocol,
+      offsetReset: "latest",
+    });
     await consumer.subscribe({ pattern: `${name}-.*` });
     while (!consumer.assignment().some(({ position }) => position >= 0)) await consumer.poll(100);
     await withAdmin((admin) => admin.createTopic({ name: `${name}-2`, partitions: 1 }));
@@ -100,7 +105,7 @@ describe.each(["classic", "consumer"] as const)("a member of a %s group", (group
     const topic = `${groupProtocol}-grows`;
     await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
     await write(topic, ["before"]);
-    const consumer = await join(topic);
+    const consumer = await join(topic, { offsetReset: "latest" });
     while (consumer.assignment().every(({ position }) => position < 0)) await consumer.poll(100);
     await withAdmin((admin) => admin.createPartitions(topic, 2));
     await write(topic, ["behind"], 1);
@@ -185,7 +190,12 @@ it("a member hears of new partitions without waiting for its next heartbeat", as
   const topic = "between-heartbeats";
   await withAdmin((admin) => admin.createTopic({ name: topic, partitions: 1 }));
   const rarely = { heartbeatIntervalMs: 200_000, sessionTimeoutMs: 600_000 };
-  await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: topic, ...rarely });
+  await using consumer = createConsumer({
+    bootstrap: cluster.bootstrap,
+    groupId: topic,
+    offsetReset: "latest",
+    ...rarely,
+  });
   await consumer.subscribe([topic]);
   while (consumer.assignment().length === 0) await consumer.poll(100);
   await withAdmin((admin) => admin.createPartitions(topic, 2));
@@ -217,7 +227,8 @@ describe("what is written as for other clients", () => {
   });
 
   it("fromBeginning reads from the start", async () => {
-    await using consumer = createConsumer({ bootstrap: cluster.bootstrap, groupId: "from-beginning" });
+    const { bootstrap } = cluster;
+    await using consumer = createConsumer({ bootstrap, groupId: "from-beginning", offsetReset: "latest" });
     await consumer.subscribe({ topics: [topic], fromBeginning: true } as never);
     expect(await read(consumer, 2)).toEqual(["a", "b"]);
   });

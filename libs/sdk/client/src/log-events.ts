@@ -1,4 +1,5 @@
 import type { ClientEvent, ClientOptions } from "./api";
+import { describeOffsetReset } from "./consumer/offset-reset";
 import { describeTruncation } from "./consumer/truncation";
 
 /** The logger methods that `logEvents` needs. `console`, pino, winston and bunyan all provide them. */
@@ -28,6 +29,8 @@ function lineOf(event: ClientEvent): [isTrouble: boolean, line: string] {
       return [true, `offsets were not committed, and will be included in the next commit: ${event.error.message}`];
     case "truncated":
       return [true, describeTruncation(event)];
+    case "offset-reset":
+      return [true, describeOffsetReset(event)];
     case "policy-warning":
       return [true, `${event.topic && `topic ${event.topic}: `}${event.message}`];
     case "lag":

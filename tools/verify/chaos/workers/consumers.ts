@@ -65,7 +65,12 @@ function noteLag(consumer: Client): void {
 
 /** A consumer without a group that reads all partitions from the beginning. */
 export async function assigned(): Promise<void> {
-  const consumer = createConsumer({ bootstrap: task.bootstrap, clientId: task.process, offsetReset: "none" });
+  const consumer = createConsumer({
+    bootstrap: task.bootstrap,
+    clientId: task.process,
+    offsetReset: "none",
+    isolation: "read_uncommitted",
+  });
   const fromTheBeginning = partitions.map((at) => ({ ...at, offset: 0 }));
   while (!life.stopping) {
     try {
@@ -107,6 +112,7 @@ export async function member(groupProtocol: "classic" | "consumer"): Promise<voi
     clientId: task.process,
     groupId: task.group,
     offsetReset: "earliest",
+    isolation: "read_uncommitted",
     ...(groupProtocol === "classic" ? { sessionTimeoutMs: 10_000, heartbeatIntervalMs: 1_000 } : { groupProtocol }),
     onAssigned: (list, of) => {
       generation = of;

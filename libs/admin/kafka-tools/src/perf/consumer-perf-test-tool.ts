@@ -61,6 +61,7 @@ async function run(tool: ToolRun): Promise<void> {
     groupId: options.value("group") ?? `perf-consumer-${Math.floor(Math.random() * 100_000)}`,
     ...groupSettings(await tool.properties("consumer.config")),
     offsetReset: options.has("from-latest") ? "latest" : "earliest",
+    isolation: "read_uncommitted",
     fetchBytesMax: options.integer("fetch-size"),
     onRevoked: () => {
       joinStartMs = terminal.nowMs();

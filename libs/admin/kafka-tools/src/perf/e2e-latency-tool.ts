@@ -54,7 +54,7 @@ async function run(tool: ToolRun): Promise<void> {
   const { createAdmin, createProducer, createConsumer } = await tool.client(client);
   const admin = createAdmin(client);
   const producer = createProducer({ ...client, acks: acks === "1" ? 1 : -1, idempotent: acks === "all", lingerMs: 0 });
-  const consumer = createConsumer({ ...client, offsetReset: "latest", maxWaitMs: 0 });
+  const consumer = createConsumer({ ...client, offsetReset: "latest", isolation: "read_uncommitted", maxWaitMs: 0 });
   try {
     await consumer.assign(await endOffsets(tool, admin, topic));
     const latencies: number[] = [];

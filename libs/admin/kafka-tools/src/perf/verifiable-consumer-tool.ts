@@ -75,6 +75,7 @@ async function run(tool: ToolRun): Promise<void> {
     ...client,
     groupId,
     offsetReset: policy,
+    isolation: "read_uncommitted",
     ...membership,
     onAssigned: (partitions) => {
       assignedPartitions.push(...partitions);

@@ -51,7 +51,6 @@ export class WorkerStore {
       CompactedTopic.open({
         ...shared,
         ...settings.topics.config,
-        isolation: "read_committed",
         apply: (record, offset) => {
           const event = this.config.apply(record, offset);
           if (event !== undefined && this.configTopic !== undefined) listener.onEvent(event);

@@ -33,11 +33,14 @@ export interface ConsumerOptions extends ClientOptions {
   assignor?: "range" | "cooperative-sticky" | PartitionAssignor | undefined;
   /** The server-side assignor for groupProtocol "consumer": "uniform" or "range". Default: the coordinator's first. */
   serverAssignor?: string | undefined;
-  /** Where to start if there is no committed offset (`auto.offset.reset`). Default: "latest", as in Kafka's clients. */
+  /**
+   * Where to read if there is no committed offset, or if the position is outside the log, as after retention
+   * (`auto.offset.reset`). Default: "earliest", which skips no record.
+   */
   offsetReset?: "earliest" | "latest" | "none" | undefined;
   /**
-   * The isolation level. The default, "read_uncommitted", also delivers records of aborted transactions, as in Java and
-   * unlike kafkajs.
+   * The isolation level. The default, "read_committed", skips the records of aborted transactions, and waits for open
+   * transactions to end.
    */
   isolation?: "read_uncommitted" | "read_committed" | undefined;
   sessionTimeoutMs?: number | undefined;
@@ -67,7 +70,7 @@ export interface ConsumerOptions extends ClientOptions {
   onLost?(partitions: readonly { topic: string; partition: number }[]): void | Promise<void>;
   /**
    * Called when the position `offset` is no longer in the log, as after retention, before `offsetReset` moves it. It must not
-   * throw.
+   * throw. Default: a process warning that names the offsets that were not read.
    */
   onOutOfRange?(position: { topic: string; partition: number; offset: number }): void;
   /**

@@ -10,6 +10,16 @@ export interface LogTruncation {
   divergingOffset: number;
 }
 
+/** A consumer's position was outside the log, and `offsetReset` has moved it. */
+export interface OffsetReset {
+  topic: string;
+  partition: number;
+  /** The former position, or the group's committed offset. */
+  offset: number;
+  /** The new position. If it is greater than `offset`, the records between them were not read. */
+  nextOffset: number;
+}
+
 /** An event that a client passes to `onEvent`. Later versions may add types, so ignore types that you do not know. */
 export type ClientEvent =
   | { type: "connected"; address: string }
@@ -26,6 +36,8 @@ export type ClientEvent =
   | { type: "policy-warning"; topic: string; message: string }
   /** See the consumer option `onTruncated`. */
   | ({ type: "truncated" } & LogTruncation)
+  /** See the consumer option `onOutOfRange`. */
+  | ({ type: "offset-reset" } & OffsetReset)
   /**
    * Emitted every ten seconds while a consumer reads: the number of records in its partitions that it has not returned
    * yet.

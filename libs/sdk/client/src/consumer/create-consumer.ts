@@ -46,6 +46,7 @@ import {
 } from "./read-arguments";
 import type { GroupMembership, MembershipEvents } from "./group-membership";
 import { membershipOf } from "./membership-of";
+import { describeOffsetReset } from "./offset-reset";
 import { findPositions, type PositionRules } from "./positions";
 import { TopicWatch } from "./topic-watch";
 import { Waker } from "./waker";
@@ -97,15 +98,18 @@ class PollingConsumer implements Consumer {
     if (groupProtocol === "consumer" && typeof options.assignor === "object") {
       throw new KafkaClientError('a custom assignor needs groupProtocol "classic"', KafkaError.INVALID_REQUEST);
     }
-    const readCommitted = options.isolation === "read_committed";
+    const fetcherOptions = Object.assign(fetcherOptionsOf(options), { groupId: options.groupId ?? "" });
     this.cluster = new Cluster(options);
     this.knownPartitions = new KnownPartitions(this.cluster, (error) => this.report(error));
     this.rules = {
       groupId: options.groupId,
-      offsetReset: options.offsetReset ?? "latest",
-      isolationLevel: readCommitted ? 1 : 0,
+      offsetReset: options.offsetReset ?? "earliest",
+      isolationLevel: fetcherOptions.readCommitted ? 1 : 0,
+      onReset: (reset) => {
+        this.cluster.events.emit({ type: "offset-reset", ...reset });
+        if (options.onOutOfRange === undefined) process.emitWarning(describeOffsetReset(reset), "MoldauWarning");
+      },
     };
-    const fetcherOptions = Object.assign(fetcherOptionsOf(options), { groupId: options.groupId ?? "" });
     this.fetcher = new Fetcher(this.cluster, fetcherOptions, {
       onNews: () => this.wake(),
       onError: (error) => this.report(error),

@@ -41,7 +41,7 @@ export function fetcherOptionsOf(options: ConsumerOptions): FetcherOptions {
   return {
     maxWaitMs,
     fetchBytesMax,
-    readCommitted: options.isolation === "read_committed",
+    readCommitted: options.isolation !== "read_uncommitted",
     decompressedBytesMax,
     rack,
     groupId: options.groupId,

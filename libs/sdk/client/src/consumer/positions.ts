@@ -5,6 +5,7 @@
 import { KafkaError } from "@moldau/base";
 import { findOffsets } from "../admin/list-offsets";
 import { fetchCommitted } from "../admin/groups";
+import type { OffsetReset } from "../api";
 import { KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import { partitionName } from "../topic-partition";
@@ -15,6 +16,8 @@ export interface PositionRules {
   offsetReset: "earliest" | "latest" | "none";
   /** 0 read_uncommitted, 1 read_committed: determines what "latest" means. */
   isolationLevel: number;
+  /** Called when the reset policy has replaced a position that was outside the log. */
+  onReset(reset: OffsetReset): void;
 }
 
 /**
@@ -32,22 +35,28 @@ export async function findPositions(
     partitions.filter(({ start }) => start === "committed"),
     rules.groupId,
   );
-  for (const partition of partitions) {
-    if (partition.start !== "reset") continue;
-    if (rules.offsetReset === "none") {
-      const of = rules.groupId === undefined ? "" : ` of group ${rules.groupId}`;
-      const what = `no usable offset${of} for ${partitionName(partition)}, and no reset policy`;
-      throw new KafkaClientError(what, KafkaError.OFFSET_OUT_OF_RANGE);
-    }
-    partition.start = partition.isNew ? "earliest" : rules.offsetReset;
+  const unusable = partitions.find(({ start }) => start === "reset");
+  if (unusable !== undefined && rules.offsetReset === "none") {
+    const of = rules.groupId === undefined ? "" : ` of group ${rules.groupId}`;
+    const what = `no usable offset${of} for ${partitionName(unusable)}, and no reset policy`;
+    throw new KafkaClientError(what, KafkaError.OFFSET_OUT_OF_RANGE);
   }
+  const endOf = ({ start, isNew }: AssignedPartition) => {
+    if (start !== "reset") return start;
+    return isNew ? "earliest" : rules.offsetReset;
+  };
   await Promise.all(
     (["earliest", "latest"] as const).map(async (where) => {
-      const wanted = partitions.filter(({ start }) => start === where);
+      const wanted = partitions.filter((partition) => endOf(partition) === where);
       if (wanted.length === 0) return;
       const found = await findOffsets(cluster, wanted, where, rules.isolationLevel);
-      for (const partition of wanted) {
-        if (partition.start === where) seek(partition, found.get(partitionName(partition))?.offset ?? 0);
+      for (const at of wanted) {
+        if (endOf(at) !== where) continue;
+        const { topic, partition, position: offset, start } = at;
+        const nextOffset = found.get(partitionName(at))?.offset ?? 0;
+        seek(at, nextOffset);
+        if (start === "reset" && offset >= 0 && offset !== nextOffset)
+          rules.onReset({ topic, partition, offset, nextOffset });
       }
     }),
   );

@@ -14,7 +14,7 @@ import {
   LogTruncationError,
 } from "@moldau/client";
 import { KafkaJSNonRetriableError, type TopicPartition } from "../api";
-import { EARLIEST } from "../arguments";
+import { EARLIEST, LATEST } from "../arguments";
 import { nameOf } from "../partitions";
 import { asError, retriesExceeded } from "../translate-error";
 import { Commits, isRebalance } from "./commits";
@@ -224,11 +224,16 @@ export class Generation implements HandlerHost {
     const code = error instanceof KafkaClientError ? error.code : undefined;
     const isRecreated = code === KafkaError.INCONSISTENT_TOPIC_ID;
     if (!isRecreated && code !== KafkaError.OFFSET_OUT_OF_RANGE) throw error;
-    const { topic, partition, resolved } = owned;
-    const offset = isRecreated ? EARLIEST : resetOffsetOf(this.context, owned);
-    const cause = isRecreated ? "The topic was recreated" : `Offset ${resolved} is out of range`;
+    const { topic, partition, name, resolved } = owned;
+    const logStartOffset = (await findEnds(this.context, this.client.admin, [owned], EARLIEST)).get(name)!;
+    // `fromBeginning` must not skip the records that retention has left.
+    const isDeleted = resolved < logStartOffset;
+    const offset = isRecreated || isDeleted ? logStartOffset : resetOffsetOf(this.context, owned);
+    let cause = `Offset ${resolved} is beyond the end of the log`;
+    if (isRecreated) cause = "The topic was recreated";
+    else if (isDeleted) cause = `Offsets ${resolved} to ${logStartOffset - 1} were deleted before they were read`;
     this.context.session.logger.error(
-      `${cause}; continuing at the partition's ${offset === EARLIEST ? "start" : "end"}`,
+      `${cause}; continuing at the partition's ${offset === LATEST ? "end" : "start"}`,
       { topic, partition },
     );
     await this.seek(owned, { offset });

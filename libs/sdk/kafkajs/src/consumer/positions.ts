@@ -4,7 +4,7 @@ import { EARLIEST, LATEST } from "../arguments";
 import { nameOf } from "../partitions";
 import type { RunContext } from "./run-context";
 
-/** Where the subscription says to read a partition that has no valid offset. */
+/** Where the subscription says to read a partition that has no committed offset, or one beyond its end. */
 export function resetOffsetOf({ topics }: RunContext, { topic }: TopicPartition): number {
   return topics.get(topic)!.fromBeginning ? EARLIEST : LATEST;
 }

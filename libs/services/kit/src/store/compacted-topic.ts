@@ -37,8 +37,6 @@ export interface CompactedTopicOptions extends TopicLayout {
    */
   readonly onReplaced?: (() => void) | undefined;
   readonly client: ClientOptions;
-  /** The isolation level for a topic that others write in transactions. Default: read_uncommitted. */
-  readonly isolation?: "read_committed" | undefined;
   /** How long a write is retried. */
   readonly writeTimeoutMs: number;
   readonly log: Log;
@@ -177,8 +175,7 @@ export class CompactedTopic {
   }
 
   private newConsumer(): Consumer {
-    const { client, isolation } = this.options;
-    return createConsumer({ ...client, offsetReset: "none", isolation, isInspection: true });
+    return createConsumer({ ...this.options.client, offsetReset: "none", isInspection: true });
   }
 
   private assign(): Promise<void> {
