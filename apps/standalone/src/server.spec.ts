@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from "node:child_process";
+import { execFileSync, type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -28,6 +28,8 @@ afterEach(async () => {
 async function start(name: string, text: string): Promise<void> {
   const file = join(directory, `${name}.properties`);
   writeFileSync(file, text);
+  if (/^process.roles=.*controller/m.test(text) && !text.includes("RPC://"))
+    execFileSync(process.execPath, [moldau, "kafka-storage", "format", "--config", file, "--cluster-id", "of-kafka"]);
   const [admin] = await freePorts(1);
   const args = [
     moldau,

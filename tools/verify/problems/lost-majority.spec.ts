@@ -28,7 +28,6 @@ listeners=${clients}RPC://127.0.0.1:${ports[id]}
 controller.quorum.voters=${CONTROLLERS.map((each) => `${each}@127.0.0.1:${ports[each]}`).join()}
 log.dirs=${dataOf(id).replaceAll("\\", "/")}
 moldau.admin.listener=127.0.0.1:${ports[BROKER + id]}
-${id === BROKER ? "" : "moldau.controller.auto.create.cluster=false"}
 `;
 }
 

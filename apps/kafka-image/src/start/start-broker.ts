@@ -7,8 +7,8 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { randomUuid, splitAddress } from "@moldau/base";
-import { joinDirectories } from "@moldau/config";
-import { onReady } from "@moldau/container";
+import { joinDirectories, loadConfig } from "@moldau/config";
+import { formatOnce, onReady } from "@moldau/container";
 import { type Ensemble, ensembleOf, isLocal } from "../decide/ensemble";
 import { nodeIdOf, Rejection, type Settings } from "../decide/given";
 import { kraftSettings, modeOf, VOTERS } from "../decide/kraft-node";
@@ -59,9 +59,17 @@ export async function startBroker(args: string[]): Promise<void> {
   // Unchanged settings are not passed as options, so that the server's errors name the user's variable as their origin.
   const changed = [...settings].filter(([key, value]) => overrides.has(key) || given.settings.get(key) !== value);
   // An empty value cancels a key of the file.
-  const withdrawn = zooKeeperKeys.map((key) => [key, ""]);
-  const options = [...changed, ...withdrawn].flatMap(([key, value]) => ["-o", `${key}=${value}`]);
+  const withdrawn = zooKeeperKeys.map((key) => [key, ""] as const);
+  const added = new Map([...changed, ...withdrawn]);
+  if (settings.get("process.roles") !== "broker") formatOnce([metadataDirOf(node, added)]);
+  const options = [...added].flatMap(([key, value]) => ["-o", `${key}=${value}`]);
   runMoldau(["server", ...(node.file === undefined ? [] : ["--config", node.file]), ...options]);
+}
+
+/** The metadata directory, with any reference to a config provider resolved as the server will resolve it. */
+function metadataDirOf({ metadataDir, file }: Node, overrides: Settings): string {
+  if (!metadataDir.includes("${")) return metadataDir;
+  return loadConfig({ file, env: process.env, overrides }).list("metadata.log.dir")[0]!;
 }
 
 /** Testcontainers and many scripts wait for one of these texts in the log. */

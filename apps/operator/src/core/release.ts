@@ -69,8 +69,6 @@ export interface OperatorSettings extends Release {
   /** The grant of each namespace that `namespaceSelector` selects. */
   readonly selected?: Omit<Grant, "prefixes">;
   readonly watchSecrets?: boolean;
-  /** The controllers read a key from the ConfigMap of the topology, which the operator may patch. */
-  readonly guardsCreation?: boolean;
   /** Principals, such as User:admin. */
   readonly superUsers: readonly string[];
 }

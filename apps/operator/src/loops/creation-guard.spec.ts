@@ -8,11 +8,7 @@ it("forbids a second cluster once a controller is ready, and only once", async (
   const patch = jest.fn((_object: object, change: object) => Promise.resolve(Object.assign(topology, change)));
   const api = { get: () => Promise.resolve(topology), list: () => Promise.resolve(readyPods.map(podOf)), patch };
   const settings = { name: "kafka", controllers: 3, sets: [{ name: "kafka-controller", role: "controller" }] };
-  const loopsOf = (guardsCreation: boolean) =>
-    creationGuardLoops({ api, settings: { guardsCreation, ...settings }, report: jest.fn() } as unknown as Context);
-  expect(loopsOf(false)).toEqual([]);
-
-  const [loop] = loopsOf(true);
+  const [loop] = creationGuardLoops({ api, settings, report: jest.fn() } as unknown as Context);
   await loop!.pass();
   expect(topology.data).toEqual({});
   readyPods.push("kafka-controller-2");

@@ -2,7 +2,7 @@ import { isReady, type KubeObject, type Pod } from "../core/objects";
 import { coreKind } from "../kubernetes/api";
 import type { Context, Loop } from "./loop";
 
-/** The chart passes this key to the controllers as `moldau.controller.auto.create.cluster`. */
+/** Until this key is false, an init container of the chart formats each controller's empty volume. */
 const KEY = "auto-create-cluster";
 
 type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> };
@@ -10,7 +10,6 @@ type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>>
 /** Once the cluster exists, keeps the controllers from creating another one on empty volumes. It applies from each one's next start. */
 export function creationGuardLoops({ api, settings, report }: Pick<Context, "api" | "settings" | "report">): Loop[] {
   const { name, namespace, sets } = settings;
-  if (!settings.guardsCreation) return [];
   const controllers = sets.find(({ role }) => role === "controller")?.name;
   const podNames = Array.from({ length: settings.controllers }, (_, ordinal) => `${controllers}-${ordinal}`);
   async function pass(): Promise<void> {

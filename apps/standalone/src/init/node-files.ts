@@ -22,7 +22,6 @@ export function clusterSettings(nodes: readonly PlannedNode[], clusterId: string
   const settings = new Map([
     ["moldau.cluster.id", clusterId],
     ["moldau.controller.initial.voters", voters.join()],
-    ["moldau.controller.auto.create.cluster", "false"],
     ["controller.quorum.auto.join.enable", "true"],
     ...securedClusterSettings,
     ["default.replication.factor", String(replicas)],

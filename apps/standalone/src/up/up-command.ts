@@ -9,6 +9,7 @@ import {
   type AdminSource,
   certifyLocalNodes,
   chooseFreePorts,
+  formatControllers,
   httpNamesOf,
   keysOfOneNode,
   mountConsole,
@@ -109,6 +110,7 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   for (const note of options.notes) writeStandard(2, `note: ${note}\n`);
   announceRestore(configs[0]!.config);
   const password = await secure?.create(plans);
+  formatControllers(plans);
   if (options.split) await certifyLocalNodes(plans, options.dataDir);
   const telemetry = createTelemetry({
     config: configs[0]!.config,

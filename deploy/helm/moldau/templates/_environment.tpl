@@ -1,17 +1,3 @@
-{{/* "true" or empty: whether the controllers are kept from creating a second cluster. */}}
-{{- define "moldau.guardsCreation" -}}
-{{- $key := "moldau.controller.auto.create.cluster" }}
-{{- $isConfigured := or (hasKey (.Values.config | default dict) $key) (hasKey (.Values.controller.config | default dict) $key) }}
-{{- /* The variable is added to existing pods only with a new image, so that it causes no restart of its own. */}}
-{{- $wouldRestart := false }}
-{{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") }}
-{{- $installed := first .spec.template.spec.containers }}
-{{- $image := print $.Values.image.repository ":" ($.Values.image.tag | default $.Chart.AppVersion) }}
-{{- $wouldRestart = and (eq $installed.image $image) (not (contains "MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER" (toJson $installed.env))) }}
-{{- end }}
-{{- if not (or $isConfigured $wouldRestart) }}true{{ end }}
-{{- end }}
-
 {{/* The variables that the chart sets, from (list $ ROLE VALUES-OF-THE-ROLE). */}}
 {{- define "moldau.ownVariables" -}}
 {{- $ := first . }}
@@ -26,10 +12,6 @@
 {{- end }}
 {{- if eq $role "connect" }}
 - { name: CONNECT_REST_ADVERTISED_HOST_NAME, value: "$(POD_NAME).{{ $.Release.Name }}-connect-pods.{{ include "moldau.zone" $ }}" }
-{{- end }}
-{{- /* A change of the configuration file would restart the pods. This key appears in the ConfigMap once the cluster exists. */}}
-{{- if and (eq $role "controller") (include "moldau.guardsCreation" $) }}
-- { name: MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER, valueFrom: { configMapKeyRef: { name: {{ $.Release.Name }}-topology, key: auto-create-cluster, optional: true } } }
 {{- end }}
 {{- if has $role (list "broker" "gateway") }}
 - { name: ZONE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }

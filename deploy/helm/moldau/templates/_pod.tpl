@@ -114,6 +114,34 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
+{{/*
+Formats a controller's empty volume while the release is new, as formatOnce in libs/drivers/container does. The keys are read
+at each start of a pod, so that setting them restarts none. A single controller would create a cluster without formatting.
+*/}}
+{{- define "moldau.format" -}}
+{{- $own := last . }}
+{{- with first . }}
+{{- $directory := get (merge (dict) (.Values.controller.config | default dict) (.Values.config | default dict)) "metadata.log.dir" -}}
+command: [node, --eval]
+args:
+  - |
+    const { MAY_CREATE, FORMAT_UNTIL, IS_ALONE } = process.env, data = {{ $directory | default "/var/lib/moldau/data" | toJson }};
+    if (fs.existsSync(data + "/meta.properties")) process.exit();
+    if (MAY_CREATE !== "false" && !(Date.parse(FORMAT_UNTIL) < Date.now())) {
+      fs.mkdirSync(data, { recursive: true, mode: 0o700 });
+      fs.writeFileSync(data + "/bootstrap.checkpoint", "", { flag: "a", mode: 0o600 });
+    } else if (!fs.existsSync(data + "/bootstrap.checkpoint")) {
+      console.error("this empty volume is not formatted, because the release is not new; to create a new cluster, reinstall the release");
+      if (IS_ALONE === "true") process.exitCode = 1;
+    }
+env:
+  - { name: MAY_CREATE, valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}-topology, key: auto-create-cluster, optional: true } } }
+  - { name: FORMAT_UNTIL, valueFrom: { configMapKeyRef: { name: {{ .Release.Name }}-topology, key: format-until, optional: true } } }
+  - { name: IS_ALONE, value: {{ and (eq (int .Values.controller.replicas) 1) (not (.Values.tieredStorage).restore) | quote }} }
+volumeMounts: {{- prepend $own.volumeMounts (dict "name" "data" "mountPath" "/var/lib/moldau") | toYaml | nindent 2 }}
+{{- end }}
+{{- end }}
+
 {{/* The pod template of a role. */}}
 {{- define "moldau.pod" -}}
 {{- $values := (first .).Values }}
@@ -132,7 +160,7 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- $annotations := deepCopy $own.annotations }}
 {{- if include "moldau.hasFile" $role }}{{ $_ := set $annotations "checksum/config" (include "moldau.properties" . | sha256sum) }}{{ end }}
 {{- /* With an init container, kubectl would otherwise print its choice at each command. */}}
-{{- if $own.servicePerPod }}{{ $annotations = merge $annotations (dict "kubectl.kubernetes.io/default-container" $role) }}{{ end }}
+{{- if or (eq $role "controller") $own.servicePerPod }}{{ $annotations = merge $annotations (dict "kubectl.kubernetes.io/default-container" $role) }}{{ end }}
 {{- /* The local state of queries, which is rebuilt from topics, and the temporary files of connectors. */}}
 {{- if has $role (list "sql" "connect") }}
 {{- $_ := set $own "volumes" (append $own.volumes (dict "name" "tmp" "emptyDir" dict)) }}
@@ -163,7 +191,7 @@ spec:
       whenUnsatisfiable: {{ eq $own.spreadOverZones "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
       labelSelector:
         matchLabels: {{- toYaml $labels | nindent 10 }}
-  {{- if or (eq $role "registry") $own.servicePerPod $own.initContainers }}
+  {{- if or (has $role (list "registry" "controller")) $own.servicePerPod $own.initContainers }}
   initContainers:
   {{- end }}
   {{- /* These are first, because the next one may need a sidecar among them to reach the cluster. */}}
@@ -181,6 +209,11 @@ spec:
           ": with servicePerPod, this pod needs a Service with its name; add gateways with the chart's values, not with kubectl scale"); } })
         - $(POD_NAME).{{ include "moldau.zone" $ }}
       env: [{ name: POD_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }]
+  {{- end }}
+  {{- if eq $role "controller" }}
+    - name: format
+      {{- include "moldau.container" (list $ $own) | nindent 6 }}
+      {{- include "moldau.format" (list $ $own) | nindent 6 }}
   {{- end }}
   {{- if eq $role "registry" }}
   {{- /* The registry itself would make do with the brokers that are there, which at an installation may be one. */}}

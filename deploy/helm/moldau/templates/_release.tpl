@@ -30,8 +30,7 @@
 {{- range $key, $value := get $.Values $role }}{{ $_ := set $own $key $value }}{{ end }}
 {{- $env := list }}
 {{- range include "moldau.environment" (list $ $role $own) | fromYamlArray }}
-{{- /* The hook would give this variable an invalid placeholder, and then skip the checks of combined keys. */}}
-{{- if or .value (ne .name "MOLDAU_CONTROLLER_AUTO_CREATE_CLUSTER") }}{{ $env = append $env (pick . "name" "value") }}{{ end }}
+{{- $env = append $env (pick . "name" "value") }}
 {{- end }}
 {{- $name := print $.Release.Name "-" (include "moldau.setSuffix" .) }}
 {{- $configurations = append $configurations (dict "set" $name "role" $role "properties" (include "moldau.properties" .) "env" $env) }}
@@ -50,7 +49,8 @@
 {{- $_ := set $own "formerNamespaces" (include "moldau.formerNamespaces" . | fromJsonArray) }}
 {{- /* Without this, the image of 0.7 polls instead of watching. */}}
 {{- $_ := set $own "mayWatch" true }}
-{{- if include "moldau.guardsCreation" . }}{{ $_ := set $own "guardsCreation" true }}{{ end }}
+{{- /* Without this, the image of 0.7 does not record that the cluster exists. */}}
+{{- $_ := set $own "guardsCreation" true }}
 {{- $_ := set $own "certificates" dict }}
 {{- if and .Values.security.enabled (eq .Values.security.certificates "operator") }}
 {{- range $part, $spec := include "moldau.certificates" . | fromJson }}

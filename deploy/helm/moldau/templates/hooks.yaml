@@ -6,12 +6,14 @@ kind: ConfigMap
 metadata: {{- include "moldau.metadata" (list $ "topology") | nindent 2 }}
 data:
   topology.json: {{ include "moldau.topology" . | quote }}
-  {{- /* The operator sets this key itself. */}}
-  {{- if and (not $hasOperator) (include "moldau.guardsCreation" .) }}
-  {{- $wasSet := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-topology") | dig "data" "auto-create-cluster" "" }}
-  {{- if or $wasSet (lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") | dig "status" "readyReplicas" 0) }}
+  {{- /* These keys end the formatting of empty volumes. The operator sets the first itself, as soon as the cluster exists. */}}
+  {{- $stored := lookup "v1" "ConfigMap" .Release.Namespace (print .Release.Name "-topology") | dig "data" dict }}
+  {{- if and (not $hasOperator) (or (get $stored "auto-create-cluster") (lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-controller") | dig "status" "readyReplicas" 0)) }}
   auto-create-cluster: "false"
   {{- end }}
+  {{- /* Without the operator, nothing runs after the installation that could set that key. A render without `lookup` is repeated, and has no date. */}}
+  {{- with get $stored "format-until" | default (and $canLookUp .Release.IsInstall (not $hasOperator) (dateInZone "2006-01-02T15:04:05Z" (now | dateModify "24h") "UTC")) }}
+  format-until: {{ quote . }}
   {{- end }}
   {{- with and $hasOperator .Values.operator.namespaces }}
   namespaces: {{ keys . | sortAlpha | join " " | quote }}

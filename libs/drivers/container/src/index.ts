@@ -1,3 +1,4 @@
+export { formatOnce } from "./format-once";
 export { holdsDataOfKafka } from "./kafka-data";
 export { announceReady, onReady } from "./ready-channel";
 export { readStatuses, type ServerStatus, serveStatus } from "./status-socket";

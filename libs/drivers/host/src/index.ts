@@ -56,6 +56,7 @@ export {
   type ClusterShape,
   keysOfOneNode,
   type NodePlan,
+  formatControllers,
   planTopology,
   type RoleName,
   TopologyError,

@@ -71,6 +71,8 @@ it("begins one in a directory that was only formatted, and none where there is a
     writeFileSync(join(directory, "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"), "");
     expect(initial()).toBe("1@localhost:9093");
     writeFileSync(join(directory, "__cluster_metadata-0/quorum-state"), "");
+    expect(initial()).toBe("1@localhost:9093");
+    writeFileSync(join(directory, "__cluster_metadata-0/00000000000000000001.raftlog"), "");
     expect(initial()).toBe("");
   } finally {
     rmSync(directory, { recursive: true });

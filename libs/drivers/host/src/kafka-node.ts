@@ -76,12 +76,13 @@ function isNewDynamicQuorum(config: LoadedConfig): boolean {
 }
 
 /**
- * Whether the directory has metadata of a running cluster. Formatting with Kafka's tool leaves only an initial checkpoint,
- * which does not count.
+ * Whether the directory has metadata of a running cluster. The initial checkpoint of Kafka's storage tool does not count, nor do
+ * the files of a start that has found the directory unformatted.
  */
 function hasMetadataLog(directory: string): boolean {
   try {
-    return readdirSync(join(directory, "__cluster_metadata-0")).some((name) => !/^0+-0+\.checkpoint$/.test(name));
+    const names = readdirSync(join(directory, "__cluster_metadata-0"));
+    return names.some((name) => /\.(raftlog|checkpoint)$/.test(name) && !/^0+-0+\.checkpoint$/.test(name));
   } catch {
     return false;
   }

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { joinDirectories } from "@moldau/config";
+import { formatOnce } from "@moldau/container";
 
 /** The shape of a local cluster: how many nodes of each role, in one process or many, and where. */
 export interface ClusterShape {
@@ -142,6 +143,12 @@ export function planTopology(options: ClusterShape): NodePlan[] {
     }
   }
   return plans;
+}
+
+/** Lets the controllers of a new local cluster create it. A single controller needs no formatting. */
+export function formatControllers(plans: readonly Pick<NodePlan, "role" | "config">[]): void {
+  const controllers = plans.filter(({ role }) => role === "controller");
+  if (controllers.length > 1) formatOnce(controllers.map(({ config }) => config.get("metadata.log.dir")!));
 }
 
 function check(options: ClusterShape): void {

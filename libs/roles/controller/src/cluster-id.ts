@@ -21,7 +21,7 @@ export interface ClusterIdentityOptions {
 /**
  * The cluster that this controller's directory belongs to. The cluster id in the metadata log is decisive. `meta.properties` repeats it,
  * so that a wrong directory is noticed before it is used, and for tools and people. The first active controller of a new cluster chooses
- * the id, which saves the formatting step of Kafka.
+ * the id, unless formatting has.
  */
 export class ClusterIdentity {
   private writing: Promise<void> | undefined;

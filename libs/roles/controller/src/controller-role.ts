@@ -98,8 +98,13 @@ async function startController(context: RoleContext<"controller">, bucketOptions
     configured: config.string("moldau.cluster.id"),
   });
   // The first records are needed only to create a cluster, so a damaged file does no harm afterwards.
-  const formatted = await firstRecords(context, directory).catch((error: unknown) => error as Error);
-  const mayCreate = await mayCreateCluster(context, directory);
+  const stored = readFormattedMetadata(disk, directory);
+  const formatted = await stored
+    .then((records) => firstRecords(config, records))
+    .catch((error: unknown) => error as Error);
+  // The first active controller reports a damaged file.
+  const isFormatted = await stored.then(Boolean, () => true);
+  const mayCreate = mayCreateCluster(config, { voters, dynamic, isFormatted });
   const waiting = new WaitingBrokers();
   const startBucketKeeper = await prepareBucket(context, { directory, ...bucketOptions });
   const lock = await lockDirectory(disk, directory);
@@ -145,7 +150,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
   const topicExpiry = bucket && startDeletedTopicExpiry(context, parts);
   registerControllerMetrics({ metrics: telemetry.metrics, nodeId, metadata, quorum, queue });
   reportUncleanElections({ metadata, quorum, telemetry });
-  context.facts?.provide(() => ({ findings: quorumFindings(quorum, config) }));
+  context.facts?.provide(() => ({ findings: quorumFindings(quorum) }));
 
   const stopListening = services.onCaller((event) => probes.onCaller(event));
   const joining =
@@ -222,10 +227,9 @@ interface ControllerParts extends ControllerBase {
 
 /** The feature levels and users that a new cluster begins with. */
 async function firstRecords(
-  { config, disk }: RoleContext<"controller">,
-  directory: string,
+  config: RoleContext["config"],
+  formatted: readonly MetadataRecord[] = [],
 ): Promise<readonly MetadataRecord[]> {
-  const formatted = await readFormattedMetadata(disk, directory);
   const users = config.string(INITIAL_USERS);
   const listed = listedUsers(config.string("moldau.controller.initial.users"));
   return [...formatted, ...listed, ...(users === "" ? [] : await readInitialUsers(users))];

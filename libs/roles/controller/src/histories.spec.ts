@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KafkaError, SeededRandom } from "@moldau/base";
@@ -11,7 +11,6 @@ import { Follower, RoleCluster } from "./testing/role-cluster";
 
 const IDS = [201, 202, 203];
 const CLUSTER_ID = "chosen-by-the-operator";
-const NO_CREATION = { "moldau.controller.auto.create.cluster": "false" };
 let directory: string;
 let cluster: RoleCluster;
 
@@ -84,6 +83,7 @@ it.each([
 ])("keeps a log %s from a second cluster with the same id", async (_, prepare) => {
   await prepare();
   await unmountAll();
+  cluster.format();
   const second = await settle();
   const stored = logOf(`${dataOf(201)}.volume`);
   await remount(201);
@@ -124,25 +124,36 @@ it("treats the epoch of a node from another history as stale", async () => {
   expect(reply.errorCode).toBe(KafkaError.STALE_BROKER_EPOCH);
 });
 
-it("recommends forbidding a creation, after which an empty controller still joins", async () => {
+it("creates no cluster on empty mount points, and finds the original when the volumes return", async () => {
   const history = await settle();
-  await remedied(
-    "cluster-creation-allowed",
-    () => cluster.nodes.get(203)!.findings(),
-    async () => {
-      await cluster.stop(203);
-      rmSync(dataOf(203), { recursive: true });
-      const { role } = await cluster.start(203, NO_CREATION);
-      expect(role.notReady().join()).toContain("If its volume is missing, mount it");
-    },
-  );
+  await unmountAll();
+  await startAll();
+  for (const { role } of cluster.nodes.values())
+    expect(role.notReady().join()).toContain("If its volume is missing, mount it");
+  await remount(201);
+  await remount(202);
+  // The third still has an empty directory, and joins.
   expect(await historyAt(203)).toBe(history);
 });
 
-it("does not start the only voter on an empty directory if it may not create a cluster", async () => {
-  const start = new RoleCluster([201], directory, NO_CREATION).start(201);
-  await expect(start).rejects.toMatchObject({
+const KAFKA = { listeners: "CONTROLLER://:10201,RPC://:10201", "controller.listener.names": "CONTROLLER" };
+const DYNAMIC = {
+  listeners: "RPC://127.0.0.1:10201",
+  "controller.quorum.voters": "",
+  "controller.quorum.bootstrap.servers": "127.0.0.1:10201",
+  "moldau.controller.initial.voters": "201@127.0.0.1:10201",
+};
+
+it.each([
+  ["Kafka's configuration", KAFKA],
+  ["a dynamic quorum", DYNAMIC],
+])("starts the only voter of %s only in a formatted directory", async (_, config) => {
+  cluster = new RoleCluster([201], join(directory, "alone"), config);
+  await expect(cluster.start(201)).rejects.toMatchObject({
     name: "DataDirectoryError",
     message: expect.stringContaining("kafka-storage format") as string,
   });
+  writeFileSync(join(directory, "alone", "controller-201", "bootstrap.checkpoint"), "");
+  await cluster.start(201);
+  await historyAt(201);
 });

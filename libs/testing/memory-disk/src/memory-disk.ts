@@ -122,6 +122,19 @@ export class MemoryDisk implements Disk {
     file.synced(file.unsyncedCount);
   }
 
+  /** Creates an empty file with its directories, all of which count as synced. */
+  touch(path: string): void {
+    let directory = this.#root;
+    const names = path.split("/").filter((name) => name !== "");
+    for (const [at, name] of names.entries()) {
+      const isLast = at === names.length - 1;
+      if (directory.get(name) === undefined)
+        directory.set(name, isLast ? new MemoryFile() : new MemoryDirectory(this.rules));
+      directory.syncNames();
+      if (!isLast) directory = directory.get(name) as MemoryDirectory;
+    }
+  }
+
   async open(path: string, options?: { create?: boolean }): Promise<number> {
     await this.#before("open", path);
     let entry = this.#directory("open", dirname(path)).get(nameOf(path));

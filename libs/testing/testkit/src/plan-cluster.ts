@@ -1,5 +1,12 @@
 import { entriesOf, fakeTimersProblem } from "@moldau/base";
-import { certifyLocalNodes, chooseFreePorts, type ClusterShape, type NodePlan, planTopology } from "@moldau/host";
+import {
+  certifyLocalNodes,
+  chooseFreePorts,
+  formatControllers,
+  type ClusterShape,
+  type NodePlan,
+  planTopology,
+} from "@moldau/host";
 import type { TestClusterOptions } from "./api";
 import { warnOfUnknownOptions } from "./check-arguments";
 import { checkExternalListener, withExternalListener } from "./external-listener";
@@ -60,6 +67,7 @@ export async function planNodes(
     ]),
   });
   const plans = withExternalListener(planTopology(shape), options);
+  formatControllers(plans);
   if (shape.split) await certifyLocalNodes(plans, dataDir);
   return plans;
 }

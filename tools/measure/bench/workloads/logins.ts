@@ -9,6 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
+import { formatOnce } from "@moldau/container";
 import {
   ApiKey,
   readAlterUserScramCredentialsResponse,
@@ -89,6 +90,7 @@ async function startServer(): Promise<System> {
       .map(([key, value]) => `${key}=${value}\n`)
       .join(""),
   );
+  formatOnce([data]);
   const profile = options["cpu-prof"] === undefined ? [] : ["--cpu-prof", `--cpu-prof-dir=${options["cpu-prof"]}`];
   const child = start(process.execPath, [...profile, moldau, "server", file], {
     stdio: ["ignore", "ignore", "inherit"],

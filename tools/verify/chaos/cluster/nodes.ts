@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { holdsWithin } from "@moldau/e2e-support";
-import { type NodePlan, planTopology, type RoleName } from "@moldau/host";
+import { formatControllers, type NodePlan, planTopology, type RoleName } from "@moldau/host";
 import { Program, ServerNode } from "../../../support/cluster";
 import type { LoopDisk } from "../faults/disks";
 import { monotonicMs } from "./machine";
@@ -235,6 +235,7 @@ export class Cluster {
       if (node.role === "gateway" && endpoint) bootstrap.push(endpoint[1]!);
       return new Node(name, node, plan, index);
     });
+    formatControllers(plans);
     return new Cluster(nodes, bootstrap);
   }
 

@@ -59,13 +59,11 @@ function podsOf(objects: Objects): Pod[] {
       const text = objects.named("ConfigMap", metadata.name)?.data["server.properties"];
       const overrides = new Map(parseProperties(text ?? "").map(({ key, value }) => [key, value]));
       const env = Object.fromEntries(
-        template.spec.containers[0].env
-          .filter(({ valueFrom }) => !valueFrom?.configMapKeyRef)
-          .map((each) => [
-            each.name,
-            each.value ??
-              (each.name === "POD_NAME" ? name : /KEY/.test(each.name) ? "a value from a Secret" : "192.0.2.9"),
-          ]),
+        template.spec.containers[0].env.map((each) => [
+          each.name,
+          each.value ??
+            (each.name === "POD_NAME" ? name : /KEY/.test(each.name) ? "a value from a Secret" : "192.0.2.9"),
+        ]),
       );
       return {
         name,

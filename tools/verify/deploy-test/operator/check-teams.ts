@@ -67,9 +67,15 @@ async function upgrade(release: Release): Promise<void> {
   const start = release.kubelet.events.length;
   await replaceEarlierDefinition(release);
   await release.upgrade();
+  // Only the controllers restart, for the init container that formats their volumes.
+  const restarts = release.kubelet.events.slice(start);
+  assert.deepEqual(
+    restarts.filter((event) => !event.includes("-controller-")),
+    [],
+  );
   const values = ["--reset-values", "--values", join(__dirname, "teams-values.yaml")];
   await release.upgrade(...values);
-  assert.deepEqual(release.kubelet.events.slice(start), []);
+  assert.deepEqual(release.kubelet.events.slice(start), restarts);
   await send("shop-orders");
   await listedPermissions(release);
   // The brokers' retention is longer, so this needs no consent.

@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { formatOnce } from "@moldau/container";
 import { ReferenceCluster } from "../../../support/apache-kafka/reference.mjs";
 import { administrator, passwordOf, userCount } from "./rights";
 
@@ -77,6 +78,7 @@ export function securedMoldau({ dir, port, options }: Place): SecuredCluster {
           .join(""),
         { mode: 0o600 },
       );
+      formatOnce([config["log.dirs"]]);
       const admin = `127.0.0.1:${port + 51}`;
       const args = [moldau, "server", file, "-o", `moldau.admin.listener=${admin}`];
       const child = (server = spawn(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"] }));

@@ -1,5 +1,5 @@
 // Nodes with files of Apache Kafka. Each has a host of its own, so that all calls between them use their ports.
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { loadConfig } from "@moldau/config";
@@ -37,9 +37,16 @@ export class KafkaNodes {
     const voterOf = (own: string, i: number) =>
       own.includes("controller") ? `${i + 1}@127.0.0.1:${ports[3 * i]}` : [];
     this.voters = roles.flatMap(voterOf).join();
+    for (const [i, own] of roles.entries()) if (own.includes("controller")) this.format(i + 1);
     await Promise.all(roles.map((own, i) => this.add(i + 1, own, settingsOf(own), ports.slice(3 * i))));
     this.nodes.sort((a, b) => a.id - b.id);
     await this.ready(this.nodes);
+  }
+
+  private format(id: number): void {
+    const directory = join(this.directory, String(id));
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, "bootstrap.checkpoint"), "");
   }
 
   async ready(nodes: readonly KafkaNode[]): Promise<void> {

@@ -33,15 +33,6 @@ export const moldauRows = {
       "The expected cluster id. If empty, the id in the data directory is used, or a new id is generated for a new cluster.",
     ...high,
   },
-  "moldau.controller.auto.create.cluster": {
-    type: "boolean",
-    default: true,
-    documentation:
-      "Whether controllers with empty directories create a new cluster. " +
-      "If false, they only join an existing one, unless moldau kafka-storage format has prepared the directory or a restore is requested. " +
-      "Set it to false in production.",
-    ...high,
-  },
   "moldau.controller.initial.voters": {
     type: "list",
     default: [],

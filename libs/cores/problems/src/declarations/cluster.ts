@@ -72,19 +72,6 @@ export const CLUSTER_PROBLEMS = {
       "Restart each controller on its own volume, or move `__cluster_metadata-0` away on those whose history you give up.",
     page: "operations/damaged-metadata.md#missing-volumes",
   },
-  "cluster-creation-allowed": {
-    checks: ["controllers"],
-    level: "warning",
-    isSelfContained: true,
-    isAdvice: true,
-    text: () =>
-      "the controllers would create a new cluster if they started without their volumes; set moldau.controller.auto.create.cluster=false on them",
-    cause:
-      "A controller of a quorum with several voters may create a cluster in an empty directory. Only the doctor reports this.",
-    remedy:
-      "Set `moldau.controller.auto.create.cluster=false` on all controllers. It takes effect at their next start.",
-    page: "operations/damaged-metadata.md#missing-volumes",
-  },
   "role-missing": {
     checks: ["brokers", "gateways"],
     level: "unhealthy",

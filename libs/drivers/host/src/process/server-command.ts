@@ -1,6 +1,6 @@
 import { parseArgs } from "node:util";
-import { loadConfig, settingsForOtherRoles } from "@moldau/config";
-import { mountPoints, unusedVolumeWarnings } from "@moldau/container";
+import { loadConfig, mountedConfigFile, settingsForOtherRoles } from "@moldau/config";
+import { formatOnce, mountPoints, unusedVolumeWarnings } from "@moldau/container";
 import { createTelemetry, querySpans } from "@moldau/telemetry";
 import { startAdminServer, type AdminServer } from "../admin-server";
 import { type LoadConsole, mountConsole } from "../console/mount-console";
@@ -94,6 +94,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
   const config = withBalancingDefault(withNodeId(translated, names), names);
 
   refuseDataOfKafka(config);
+  if (names.includes("controller") && isForKafkaImage(file)) formatOnce(directoriesOf(config).slice(0, 1));
   const nodeId = config.number("node.id");
   const telemetry = createTelemetry({ config, service: `moldau-${names.join("-")}`, nodeId });
   for (const warning of config.warnings()) telemetry.log.warn(warning);
@@ -170,6 +171,15 @@ export async function serverCommand(args: string[], options: ServerCommandOption
     });
     return { stop, failed: link.failed, stopAdvances: link.stopAdvances };
   });
+}
+
+/** Whether the node is configured as a container of Kafka's images is. Their start scripts format an empty directory. */
+function isForKafkaImage(file: string | undefined): boolean {
+  const { env } = process;
+  return (
+    file === undefined &&
+    Boolean(env["KAFKA_PROCESS_ROLES"] || env["KAFKA_CFG_PROCESS_ROLES"] || mountedConfigFile(env))
+  );
 }
 
 /** Splits `key=value`. @throws UsageError */

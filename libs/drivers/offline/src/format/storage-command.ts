@@ -29,7 +29,7 @@ const KRAFT_VERSION = "kraft.version";
 
 const collect = (value: string, before: string[]) => [...before, value];
 
-const help = `Prepares the directories of a node before its first start, like kafka-storage. Moldau needs this step only for --add-scram.
+const help = `Prepares the directories of a node before its first start, like kafka-storage. The controllers of a new cluster need this step.
 
 Usage: moldau kafka-storage format -c FILE -t ID [options]       record the cluster and node ids, and add initial users
        moldau kafka-storage random-uuid                          print a new id
@@ -38,8 +38,8 @@ See moldau kafka-storage format --help.
 `;
 
 /**
- * `moldau kafka-storage`, after Kafka's tool. A Moldau cluster needs no formatting: this is for scripts that do it, and for accounts that
- * have to exist before anybody can log in (KIP-900). @throws OfflineError with one line that says what to do
+ * `moldau kafka-storage`, after Kafka's tool. Formatting lets controllers create a cluster, and adds the accounts that have to
+ * exist before any client can authenticate (KIP-900). @throws OfflineError with one line that says what to do
  */
 export async function storageCommand(args: readonly string[], environment: StorageEnvironment): Promise<void> {
   const [command, ...rest] = args.flatMap(fromFile);

@@ -30,7 +30,7 @@ afterEach(() => rm(directory, { recursive: true }));
 
 it("reads the features and accounts that Kafka's tool has chosen", async () => {
   await writeFile(join(directory, "bootstrap.checkpoint"), kafkas);
-  const records = await readFormattedMetadata(nodeDisk, directory);
+  const records = (await readFormattedMetadata(nodeDisk, directory))!;
   const features = records.flatMap(({ name, value }) =>
     name === "FeatureLevelRecord" ? [`${value.name} ${value.featureLevel}`] : [],
   );
@@ -44,7 +44,7 @@ it("reads the features and accounts that Kafka's tool has chosen", async () => {
 });
 
 it("finds nothing in other directories, and names a damaged file", async () => {
-  expect(await readFormattedMetadata(nodeDisk, directory)).toEqual([]);
+  expect(await readFormattedMetadata(nodeDisk, directory)).toBeUndefined();
   await writeFile(join(directory, "bootstrap.checkpoint"), Buffer.from(kafkas).fill(7, 200, 210));
   await expect(readFormattedMetadata(nodeDisk, directory)).rejects.toThrow(
     /bootstrap\.checkpoint: .*Format the directory/,

@@ -10,10 +10,13 @@ const places = [join(METADATA_LOG_DIRECTORY, "00000000000000000000-0000000000.ch
 
 /**
  * The records that a new cluster is to begin with, if the directory was formatted, by Kafka's tool or `moldau kafka-storage`: feature
- * levels and accounts. Source: KIP-900, BootstrapDirectory.
+ * levels and accounts. Undefined if it was not formatted. Source: KIP-900, BootstrapDirectory.
  * @throws Error if the file is damaged
  */
-export async function readFormattedMetadata(disk: Disk, directory: string): Promise<readonly MetadataRecord[]> {
+export async function readFormattedMetadata(
+  disk: Disk,
+  directory: string,
+): Promise<readonly MetadataRecord[] | undefined> {
   for (const place of places) {
     const path = join(directory, place);
     let file: Buffer;
@@ -30,7 +33,7 @@ export async function readFormattedMetadata(disk: Disk, directory: string): Prom
       throw new Error(`${path}: ${(error as Error).message}. Format the directory again, or remove the file.`);
     }
   }
-  return [];
+  return undefined;
 }
 
 function recordsIn(file: Buffer): MetadataRecord[] {

@@ -18,7 +18,7 @@ export const METADATA_LOG_DIRECTORY = "__cluster_metadata-0";
 
 /** Why a controller with an empty log waits or exits if it may not create a cluster, and what to do. */
 export const CREATION_ADVICE =
-  "moldau.controller.auto.create.cluster is false. If its volume is missing, mount it and restart the node. " +
+  "If its volume is missing, mount it and restart the node. " +
   "To create a new cluster, run moldau kafka-storage format for each controller, and restart them";
 
 export interface QuorumOptions {
@@ -98,14 +98,16 @@ export async function startQuorum(options: QuorumOptions): Promise<Quorum> {
   history.append(opened.entries);
   const { mayCreate = true } = options;
   const mustJoin = !mayCreate && !history.at(0).identity.hasData;
-  if (mustJoin && options.voters.length === 1 && options.dynamic === undefined) {
+  const knowsOthers =
+    options.voters.some(({ id }) => id !== options.nodeId) || Boolean(options.dynamic?.bootstrap.length);
+  if (mustJoin && !knowsOthers) {
     await opened.storage.close();
-    throw new QuorumStorageError(`${options.dir}: this controller has no metadata, and ${CREATION_ADVICE}.`);
+    throw new QuorumStorageError(`${options.dir}: this controller has no metadata. ${CREATION_ADVICE}.`);
   }
   if (mustJoin) {
     options.log.warn(
       { directory: options.dir },
-      `this controller has no metadata, and waits for a leader of the existing cluster, because ${CREATION_ADVICE}. ` +
+      `this controller has no metadata, and waits for a leader of the existing cluster. ${CREATION_ADVICE}. ` +
         "If most controllers have lost their disks, run moldau recover-quorum",
     );
   } else if (opened.hardState.recovering) {

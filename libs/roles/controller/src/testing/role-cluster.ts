@@ -11,7 +11,14 @@ import {
   type RegisterNodeReply,
 } from "@moldau/contracts";
 import type { HealthFinding } from "@moldau/extensions";
-import { type AuditEvent, openAccess, type RoleContext, type RunningRole, systemEnvironment } from "@moldau/host";
+import {
+  formatControllers,
+  type AuditEvent,
+  openAccess,
+  type RoleContext,
+  type RunningRole,
+  systemEnvironment,
+} from "@moldau/host";
 import {
   applyRecords,
   emptyImage,
@@ -48,7 +55,20 @@ export class RoleCluster {
     private readonly directory: string,
     private readonly config: Readonly<Record<string, string>> = {},
     private readonly clock: Clock = systemEnvironment.clock,
-  ) {}
+  ) {
+    if (ids.length > 1) this.format();
+  }
+
+  /** Lets the controllers create a cluster, if their directories are empty. */
+  format(): void {
+    formatControllers(
+      this.ids.map((id) => ({ role: "controller", config: new Map([["metadata.log.dir", this.dataOf(id)]]) })),
+    );
+  }
+
+  private dataOf(nodeId: number): string {
+    return `${this.directory}/controller-${nodeId}`;
+  }
 
   async start(nodeId: number, config: Readonly<Record<string, string>> = {}): Promise<ControllerNode> {
     const services = createServiceRegistry();
@@ -58,7 +78,7 @@ export class RoleCluster {
     const overrides = {
       "node.id": String(nodeId),
       "controller.quorum.voters": this.ids.map((id) => `${id}@127.0.0.1:${10_000 + id}`).join(","),
-      "metadata.log.dir": `${this.directory}/controller-${nodeId}`,
+      "metadata.log.dir": this.dataOf(nodeId),
       ...this.config,
       ...config,
     };

@@ -99,6 +99,12 @@ export class SimulatedNode {
     this.disk = new MemoryDisk({ system: spec.system });
     this.#diskBytes = this.disk.totalBytes;
     this.#config = loadConfig({ overrides: spec.config });
+    if (this.#config.list("controller.quorum.voters").length !== 1) this.format();
+  }
+
+  /** Lets a controller create a cluster on its current disk. */
+  format(): void {
+    if (this.role === "controller") this.disk.touch(`${this.#config.list("metadata.log.dir")[0]}/bootstrap.checkpoint`);
   }
 
   get alive(): boolean {

@@ -65,8 +65,6 @@ class Scene {
     for (const node of machines.nodes.values()) node.start();
     await machines.until("the start", () => machines.isReady);
     await this.#extend();
-    if (!machines.plan.forbidsCreation) return;
-    for (const node of machines.nodes.values()) node.configure({ "moldau.controller.auto.create.cluster": "false" });
   }
 
   async endure({ returns, restartsAll, restartsTwice }: Outage): Promise<void> {
@@ -76,6 +74,7 @@ class Scene {
     await machines.stop(restarted);
     const volumes = new Map(affected.map(({ nodeId, disk }) => [nodeId, disk]));
     for (const node of affected) node.disk = new MemoryDisk({ system: node.spec.system });
+    if (machines.plan.formatsMountPoints) for (const node of affected) node.format();
     for (const node of restarted) node.start();
     await this.#writeMeanwhile(new Set(volumes.keys()));
     if (restartsTwice) {
@@ -97,7 +96,7 @@ class Scene {
   /** A client tries to use whichever cluster runs. */
   async #writeMeanwhile(missing: ReadonlySet<number>): Promise<void> {
     const { machines } = this;
-    const { controllers, brokers, forbidsCreation } = machines.plan;
+    const { controllers, brokers, formatsMountPoints } = machines.plan;
     const isOriginal = controllers.some((nodeId) => !missing.has(nodeId));
     const name = `during-${++this.#serial}`;
     if (!isOriginal) this.#model.foreignNames.add(name);
@@ -106,7 +105,8 @@ class Scene {
     const topic = await Promise.race([this.#write(name).catch(() => undefined), machines.sleep(ATTEMPT_MS)]);
     admin.client.kill();
     if (!isOriginal && admin.client.observer.image.offset >= 0) {
-      if (forbidsCreation) throw new Breach("cluster-created", "the controllers have created a second cluster");
+      if (controllers.length > 1 && !formatsMountPoints)
+        throw new Breach("cluster-created", "the controllers have created a second cluster");
       this.secondClusters++;
     }
     // A record is on at least two of three brokers, so one temporary directory cannot have had the only copy.

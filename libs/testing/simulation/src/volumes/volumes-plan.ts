@@ -19,12 +19,12 @@ export interface VolumesPlan {
   readonly brokers: readonly NodeId[];
   /** The settings of every start. */
   readonly config: Readonly<Record<string, string>>;
-  /** Whether the controllers may no longer create a cluster once it exists. */
-  readonly forbidsCreation: boolean;
+  /** Whether the empty mount points are formatted before the start, as the scripts of Kafka's images do. */
+  readonly formatsMountPoints: boolean;
   readonly outages: readonly Outage[];
 }
 
-/** Even seeds have the default settings. The others configure the cluster id, and some of them forbid a second creation. */
+/** Even seeds have the default settings. The others configure the cluster id, and most of them format the mount points. */
 export function drawVolumesPlan(seed: number): VolumesPlan {
   const random = new SeededRandom(seed ^ 0x71374491);
   const controllers = [201, 202, 203, 204, 205].slice(0, random.pick([1, 3, 3, 3, 3, 5]));
@@ -37,7 +37,7 @@ export function drawVolumesPlan(seed: number): VolumesPlan {
     ...(!hasDefaults && random.chance(0.5) && { "metadata.log.max.record.bytes.between.snapshots": "500" }),
   };
   const outages = Array.from({ length: 1 + random.below(2) }, () => drawOutage(random, { controllers, brokers }));
-  return { seed, controllers, brokers, config, forbidsCreation: !hasDefaults && random.chance(0.35), outages };
+  return { seed, controllers, brokers, config, formatsMountPoints: !hasDefaults && random.chance(0.8), outages };
 }
 
 function drawOutage(
