@@ -24,6 +24,13 @@ const jars = join(
   `pgjdbc-${/<version>(4[^<]+)/.exec(readFileSync(pom, "utf8"))![1]}`,
 );
 
+const PROGRAM_MS = 300_000;
+/**
+ * PostgreSQL forgets a request to cancel that arrives at the end of a Bind, which lasts long if it loads the JIT compiler. Drivers
+ * send only one, so a timeout, which has the same SQLSTATE, ends such a statement.
+ */
+const REFERENCE_SETTINGS = { timezone: "UTC", jit: "off", statement_timeout: "60s" };
+
 let cluster: LocalCluster | undefined;
 let postgres: PostgresServer | undefined;
 let targets: Record<"moldau" | "reference", Target>;
@@ -31,6 +38,7 @@ let targets: Record<"moldau" | "reference", Target>;
 async function run(target: Target, program: string, args: readonly string[]): Promise<string> {
   const { stdout, stderr } = await promisify(execFile)(program, args, {
     env: { ...process.env, ...target, TZ: "UTC" },
+    timeout: PROGRAM_MS,
   });
   return stdout + stderr;
 }
@@ -129,7 +137,7 @@ describeUnless(!findPostgres() && "PostgreSQL is not installed")("PostgreSQL's c
     const args = ["--secure", "--postgres-port", "0", "--sql-port", "0", "--no-rest", "--no-registry", "--no-connect"];
     const [moldau, reference] = await Promise.all([
       startLocalCluster({ args }).then((started) => fillMoldau((cluster = started))),
-      PostgresServer.start({ timezone: "UTC" }).then((started) => fillPostgres((postgres = started))),
+      PostgresServer.start(REFERENCE_SETTINGS).then((started) => fillPostgres((postgres = started))),
     ]);
     targets = { moldau, reference };
     for (const view of ["revenue", "details"])
