@@ -169,6 +169,13 @@ export class Stage {
     return topics[0].topicId;
   }
 
+  /** Waits until the first broker has applied all metadata so far, which a separate gateway may have seen before it. */
+  async awaitBroker(): Promise<void> {
+    const name = `marker-${this.topicIds.size}`;
+    await this.topic(name);
+    await this.leadersServe(name, 1);
+  }
+
   close(): void {
     this.connection.close();
   }

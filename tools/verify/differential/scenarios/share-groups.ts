@@ -31,6 +31,7 @@ export async function configureGroup(stage: Stage, groupId: string, values: Reco
     { resources: [{ ...resource, configurationKeys: Object.keys(values) }] },
     ({ results }) => results[0].configs.every(({ name, value }: Answer) => value === values[name]),
   );
+  await stage.awaitBroker();
 }
 
 /** Both shards of share state are loaded once a group has been given partitions in each. */
