@@ -44,11 +44,32 @@ it("an interruption drops an incomplete line, waits for pending records, and exi
   expect(cluster.produced).toEqual([expect.objectContaining({ value: Buffer.from("one") })]);
 });
 
-it("binary lines are sent unchanged", async () => {
+describe("a text file from Windows", () => {
+  const text = "\ufefftea:2\r\nmilk:\r\n";
+
+  it.each([
+    ["UTF-8", Buffer.from(text + text)],
+    ["UTF-16", Buffer.from(text + text, "utf16le")],
+  ])("in %s has the records of a plain one, also after another such file", async (_, stdin) => {
+    const cluster = clusterWithTopic();
+    expect(await run(["produce", "t", "-K", ":", "-Z"], fakeTerminal(cluster, { stdin }))).toBe(0);
+    const records = cluster.produced.map(({ key, value }) => `${String(key)}=${String(value)}`);
+    expect(records).toEqual(["tea=2", "milk=null", "tea=2", "milk=null"]);
+  });
+
+  it("is rejected if it ends within a character", async () => {
+    const terminal = fakeTerminal(clusterWithTopic(), { stdin: Buffer.from(text, "utf16le").subarray(0, -1) });
+    expect(await run(["produce", "t"], terminal)).toBe(1);
+    expect(terminal.err()).toContain("is not text in that encoding");
+  });
+});
+
+it("with a delimiter, binary lines are sent unchanged", async () => {
   const cluster = clusterWithTopic();
-  const line = Buffer.from(Array.from({ length: 256 }, (_, byte) => byte).filter((byte) => byte !== 10));
+  const bytes = Array.from({ length: 256 }, (_, byte) => byte).filter((byte) => byte !== 10);
+  const line = Buffer.from([0xef, 0xbb, 0xbf, ...bytes]);
   const terminal = fakeTerminal(cluster, { stdin: Buffer.concat([line, Buffer.from("\r\n")]) });
-  expect(await run(["produce", "t", "-p", "0"], terminal)).toBe(0);
+  expect(await run(["produce", "t", "-p", "0", "-D", "\\n"], terminal)).toBe(0);
   expect(Buffer.from(cluster.topic("t").partitions[0]![0]!.value!)).toEqual(Buffer.concat([line, Buffer.from("\r")]));
 });
 

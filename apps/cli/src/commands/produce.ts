@@ -25,7 +25,7 @@ const codecs = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 interface Options extends SchemaFlags {
   keyDelimiter?: string;
   key?: string;
-  delimiter: string;
+  delimiter?: string;
   header?: string[];
   compression: (typeof codecs)[number];
   partition?: number;
@@ -44,7 +44,7 @@ export function produce(parent: Command, session: Session): void {
     .argument("<topic>", "name")
     .option("-K, --key-delimiter <text>", "separates the key from the value; \\t and \\xHH are allowed")
     .option("-k, --key <text>", "key for records without one")
-    .option("-D, --delimiter <text>", "separates records", "\\n")
+    .option("-D, --delimiter <text>", "separates records, whose bytes stay exact; default: the lines of a text")
     .option("-H, --header <name=value>", "header to add to every record; may be repeated", collect)
     .addOption(new Option("-z, --compression <codec>", "compress batches").choices(codecs).default("none"))
     .option("-p, --partition <n>", "send to this partition; default: by key, or any", wholeNumber("-p", 0))
@@ -86,7 +86,9 @@ export function produce(parent: Command, session: Session): void {
 
 async function run(session: Session, topic: string, options: Options): Promise<void> {
   const { terminal } = session;
-  const delimiter = nonEmpty("-D", options.delimiter);
+  const delimiter = nonEmpty("-D", options.delimiter ?? "\n");
+  // Windows begins a text file with a byte order mark, and ends its lines with CR LF.
+  const isText = options.delimiter === undefined || options.schema !== undefined;
   const keyDelimiter = options.keyDelimiter === undefined ? undefined : nonEmpty("-K", options.keyDelimiter);
   const key = options.key === undefined ? undefined : Buffer.from(options.key);
   const headers = (options.header ?? []).map(parseHeader);
@@ -143,8 +145,8 @@ async function run(session: Session, topic: string, options: Options): Promise<v
     await transactions?.begin();
     const input = untilAborted(terminal.input.chunks(), interrupted);
     outcome = await produceLines({
-      lines: splitLines(options.schema ? asUtf8(input) : input, delimiter, { interrupted }),
-      isText: options.schema !== undefined,
+      lines: splitLines(isText ? asUtf8(input) : input, delimiter, { interrupted }),
+      isText,
       skipsEmpty: options.schema !== undefined && !options.emptyIsNull,
       recordOf: (line) => ({
         topic,

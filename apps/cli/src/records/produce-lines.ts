@@ -35,7 +35,7 @@ export interface ProduceOutcome {
 
 export interface ProduceRun {
   lines: AsyncIterable<Uint8Array>;
-  /** A carriage return at the end of a line is not part of it. */
+  /** A carriage return at the end of a line, and a byte order mark at its start, are not part of it. */
   isText?: boolean;
   skipsEmpty?: boolean;
   recordOf(line: Uint8Array): OutgoingRecord;
@@ -68,6 +68,13 @@ const recordFailures = [
   KafkaError.INVALID_TIMESTAMP,
 ];
 
+/** A later line has a byte order mark if files were concatenated. */
+function withoutMarks(line: Uint8Array): Uint8Array {
+  const start = line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf ? 3 : 0;
+  const end = line.at(-1) === CARRIAGE_RETURN ? line.length - 1 : line.length;
+  return end - start === line.length ? line : line.subarray(start, end);
+}
+
 /** Resolves when every record that was read is acknowledged or has failed; rejects only if reading the input fails. */
 export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   const { inFlightBytesMax = 16 << 20, inFlightRecordsMax = 20_000, count = Infinity } = run;
@@ -95,7 +102,7 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   try {
     for await (const whole of count > 0 ? run.lines : []) {
       const lineNumber = ++read;
-      const line = run.isText && whole.at(-1) === CARRIAGE_RETURN ? whole.subarray(0, -1) : whole;
+      const line = run.isText ? withoutMarks(whole) : whole;
       if (run.skipsEmpty && line.length === 0) continue;
       sent++;
       const record = run.recordOf(line);
