@@ -104,22 +104,9 @@ describe("a producer", () => {
       expect.stringContaining("has no partition 9"),
     );
     await expect(send(recordOf("b", {} as string))).rejects.toThrow("is an object");
+    await expect(send(recordOf("b", new Date() as never))).rejects.toThrow("is a Date");
     expect(await send({ acks: 0, ...recordOf("c") })).toEqual([]);
     expect(await stored(1)).toEqual(["c"]);
-  });
-
-  it("stores an array or a Date as its text, with one warning and another for the first loss", async () => {
-    const warnings: string[] = [];
-    const logCreator: KafkaConfig["logCreator"] = () => (entry) => void warnings.push(entry.log.message);
-    const producer = new Kafka({ ...config, logLevel: 2, logCreator }).producer();
-    clients.push(producer);
-    await producer.connect();
-    for (const value of [["a"], ["b", "c"], new Date(1), ["d,e", "f"]]) await producer.send(recordOf(value as never));
-    expect(await stored(4)).toEqual(["a", "b,c", String(new Date(1)), "d,e,f"]);
-    expect(warnings.filter((message) => message.includes("stored as its text"))).toEqual([
-      expect.stringMatching(/is an array.* can omit a part/),
-      expect.stringMatching(/is a Date.* omits a part/),
-    ]);
   });
 
   it.each([0, 1])(

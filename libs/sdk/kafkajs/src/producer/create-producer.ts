@@ -25,19 +25,7 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
   const partitioner = (config.createPartitioner ?? Partitioners.DefaultPartitioner)();
   let dispatcher: Dispatcher | undefined;
   let disconnecting: Promise<void> | undefined;
-  const reportedTexts = new Set<"complete" | "incomplete">();
   const inTransaction = new WeakSet<Dispatcher>();
-
-  function reportText(kind: string, isComplete: boolean): void {
-    const form = isComplete ? "complete" : "incomplete";
-    if (reportedTexts.has(form)) return;
-    reportedTexts.add(form);
-    const loss = isComplete ? "can omit" : "omits";
-    session.logger.warn(
-      `A key, value or header is ${kind}, and is stored as its text. ` +
-        `That text ${loss} a part, such as milliseconds or the boundaries of elements with commas, so convert it to a string or a Buffer`,
-    );
-  }
 
   function connected(): Dispatcher {
     ensure(!disconnecting, "The producer is disconnecting; therefore, it can't safely accept messages anymore");
@@ -50,7 +38,7 @@ export function createProducer(context: KafkaContext, given: ProducerConfig | un
     await session.verify();
     if (session.parts === undefined) throw new KafkaJSError("The producer was disconnected while it was connecting");
     reportCodecPlugins(session.logger);
-    dispatcher ??= new Dispatcher(session.parts, config, partitioner, reportText);
+    dispatcher ??= new Dispatcher(session.parts, config, partitioner);
     session.events.emit("CONNECT");
   }
 

@@ -20,7 +20,7 @@ import { integerOf } from "../arguments";
 import { partitionMetadataOf } from "../partitions";
 import { Partitioners } from "./partitioners";
 import type { Send } from "./read-send";
-import { type OnText, recordOf } from "./record-of";
+import { recordOf } from "./record-of";
 import { type LatestResponse, SendResult } from "./send-result";
 
 /** Partitions the messages of a connected producer, and passes them to the client's producers in the order of the calls. */
@@ -43,7 +43,6 @@ export class Dispatcher {
     private readonly parts: ClientParts,
     private readonly config: ProducerConfig,
     private readonly partitioner: ReturnType<ICustomPartitioner>,
-    private readonly onText: OnText,
   ) {
     this.leavesKeysToClient = [undefined, Partitioners.DefaultPartitioner].includes(config.createPartitioner);
     this.hooks = {
@@ -103,7 +102,7 @@ export class Dispatcher {
     const partitionMetadata = this.metadataOf(topic);
     const nowMs = Date.now();
     for (const message of messages) {
-      const record = recordOf(topic, message, nowMs, this.onText);
+      const record = recordOf(topic, message, nowMs);
       if (!this.leavesKeysToClient || record.key === null || message.partition !== undefined) {
         const chosen = this.partitioner({ topic, partitionMetadata, message });
         record.partition = integerOf(chosen);

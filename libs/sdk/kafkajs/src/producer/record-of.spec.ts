@@ -1,33 +1,22 @@
 import { dataOf } from "./record-of";
 
-it.each([[["a"]], [['{"a":1,"b":2}']], [["a", 2, true]], [[Buffer.from("é")]], [[]], [new Date(86_400_000)]])(
-  "stores %j as its text, which has all of it, and reports that",
+it.each([[7], [7n], [true], [new URL("https://example.org/")], [{ toString: () => "order-7" }]])(
+  "stores %p as its text",
   (given) => {
-    const onText = jest.fn();
-    expect(dataOf(given, onText)).toBe(String(given));
-    expect(onText.mock.calls).toEqual([[expect.any(String), true]]);
+    expect(dataOf(given)).toBe(String(given));
   },
 );
 
 it.each([
-  [["a,b", "c"]],
-  [["a", null]],
-  [[["a"], "b"]],
-  [[Buffer.of(255)]],
-  [[new Date(1)]],
-  [new Date(1)],
-  [new Date(NaN)],
-  [Symbol("a")],
-  [Math.abs],
-])("stores %p as its text, and reports that the text omits a part", (given) => {
-  const onText = jest.fn();
-  expect(dataOf(given, onText)).toBe(String(given));
-  expect(onText.mock.calls).toEqual([[expect.any(String), false]]);
+  [new Date(0), "a Date"],
+  [new Date(NaN), "a Date"],
+  [["a,b", "c"], "an array"],
+  [{ toString: () => "Thu Jan 01 1970", toJSON: () => "1970-01-01T00:00:00.001Z" }, "an object"],
+  [{}, "an object"],
+  [new Map(), "an object"],
+  [Object.create(null), "an object"],
+  [Symbol("a"), "a symbol"],
+  [Math.abs, "a function"],
+])("rejects %p, whose text may omit a part of it", (given, kind) => {
+  expect(() => dataOf(given)).toThrow(`is ${kind}; convert it to a string or a Buffer`);
 });
-
-it.each([[{}], [[{}]], [new Map()], [Object.create(null)], [[Symbol("a")]]])(
-  "rejects %p, whose text has nothing of its content",
-  (given) => {
-    expect(() => dataOf(given)).toThrow(/is an (array|object); convert it/);
-  },
-);
