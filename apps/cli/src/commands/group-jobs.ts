@@ -71,8 +71,8 @@ export function groupJobs(parent: Command, session: Session): void {
         ["moldau group jobs emails --id order-17", "find a job by its id"],
       ]),
     )
-    .action(async (groupId: string, { id: jobIds, ...options }: ListOptions) => {
-      const jobs = await session.withAdmin((admin) => admin.listJobs(groupId, { ...options, jobIds }));
+    .action(async (groupId: string, { id: jobIds, state, limit, after }: ListOptions) => {
+      const jobs = await session.withAdmin((admin) => admin.listJobs(groupId, { state, jobIds, limit, after }));
       const data = jobs.map(fieldsOf);
       const hasIds = data.some(({ jobId }) => jobId !== undefined);
       const rows = data.map((job) => [

@@ -77,11 +77,13 @@ function fromCluster(
   lookUpWith: (admin: Admin) => Promise<Candidate[]>,
 ): Promise<Candidate[]> {
   return inTime(async () => {
-    const target = await targetOf(flags, terminal);
+    const { bootstrap, tls, sasl } = await targetOf(flags, terminal);
     const client = await terminal.client();
-    await terminal.reach(target.bootstrap);
+    await terminal.reach(bootstrap);
     const admin = client.createAdmin({
-      ...target,
+      bootstrap,
+      tls,
+      sasl,
       clientId: "moldau-completion",
       timeoutMs: completionTimeoutMs,
     });

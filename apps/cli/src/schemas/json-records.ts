@@ -28,7 +28,7 @@ export async function jsonEncoder(
 ): Promise<((record: OutgoingRecord) => OutgoingRecord) | undefined> {
   if (!flags.schema && (flags.subject ?? flags.message)) throw usageError("--subject and --message need --schema");
   if (partsOf(flags).length === 0) return undefined;
-  const [{ parseExactJson, writerFor }, { KafkaClientError }] = await Promise.all([
+  const [{ parseJson, writerFor }, { KafkaClientError }] = await Promise.all([
     import("@moldau/serdes"),
     import("@moldau/client"),
   ]);
@@ -41,7 +41,7 @@ export async function jsonEncoder(
     try {
       return [
         part,
-        await writerFor(registry, { schema, version, subject, message, exact: true }, { topic, isKey: part === "key" }),
+        await writerFor(registry, { schema, version, subject, message }, { topic, isKey: part === "key" }),
       ] as const;
     } catch (error) {
       if (!isRegistryError(error) || error.code !== SUBJECT_NOT_FOUND) throw error;
@@ -55,7 +55,7 @@ export async function jsonEncoder(
     for (const [part, writer] of writers) {
       const text = record[part];
       try {
-        if (text instanceof Uint8Array) encoded[part] = writer.encode(parseExactJson(utf8.decode(text)), "json");
+        if (text instanceof Uint8Array) encoded[part] = writer.encode(parseJson(utf8.decode(text)), "json");
       } catch (error) {
         const fault = (error as Error).name === "CodecError" ? `does not fit ${writer.subject}` : "is not JSON";
         throw new KafkaClientError(`the ${part} ${fault}: ${(error as Error).message}`, KafkaError.INVALID_RECORD);
@@ -83,7 +83,6 @@ export async function jsonDecoder(
         headers,
         isKey: part === "key",
         form: "json",
-        exact: true,
       });
       return Buffer.from(printJson(value));
     } catch (error) {

@@ -18,7 +18,6 @@ let admin: Admin;
 let topics = 0;
 
 beforeAll(async () => {
-  jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
   cluster = await startCluster({ config: { "transaction.state.log.num.partitions": "1" } });
   admin = createAdmin({ bootstrap: cluster.bootstrap });
 });
@@ -63,14 +62,12 @@ it.each<RoundTrip>([
   { producer: { batchBytesMax: 0, bufferBytesMax: 0, lingerMs: 0 } },
   { producer: { batchBytesMax: -1, bufferBytesMax: -1, lingerMs: -1 } },
   { producer: { batchBytesMax: Infinity, bufferBytesMax: Infinity, lingerMs: 0.5 } },
-  { producer: { "app.version": "1", partitioner: "murmur2" } },
   { consumer: { fetchBytesMax: 0 } },
   { consumer: { fetchBytesMax: -1, maxWaitMs: -1 } },
   { consumer: { heartbeatIntervalMs: 0 } },
-  { consumer: { autoCommit: false } },
   { offset: -1 },
   { offset: -2 },
-  { record: { timestamp: "2024-05-01T10:00:00Z", messages: ["first", "second"], offset: 7 } },
+  { record: { offset: 7 } },
   { record: { key: undefined, partition: undefined, headers: [], timestampMs: 0 } },
 ])("records are written and read with %j", async (trip) => {
   expect(await roundTrip(trip)).toEqual(["a", "b"]);
@@ -89,15 +86,4 @@ it("a transaction takes offset -1 for a partition that was not read", async () =
     return offsets.length > 0 && offsets;
   });
   expect(committed.filter(({ offset }) => offset >= 0)).toMatchObject([{ partition: 0, offset: 5 }]);
-});
-
-it("a loop, which commits, is rejected for a consumer that turned automatic commits off", async () => {
-  const options = { bootstrap: cluster.bootstrap, groupId: "manual", autoCommit: false };
-  const consumer = createConsumer(options);
-  try {
-    await expect(consumer.each(() => undefined)).rejects.toThrow("autoCommit is false");
-    await expect(consumer[Symbol.asyncIterator]().next()).rejects.toThrow("autoCommit is false");
-  } finally {
-    await consumer.close();
-  }
 });

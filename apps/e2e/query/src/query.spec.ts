@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createTransactionalProducer } from "@moldau/client";
 import { until } from "@moldau/e2e-support";
-import { createRegistryClient, parseExactJson, type RegistryClient, type Schema, writerFor } from "@moldau/serdes";
+import { createRegistryClient, parseJson, type RegistryClient, type Schema, writerFor } from "@moldau/serdes";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 const launcher = join(__dirname, "../../../cli/bin/moldau.cjs");
@@ -55,7 +55,7 @@ function start(...args: string[]) {
 /** Registers the schema, and encodes the JSON text with it. */
 async function encode(topic: string, schema: Schema, json: string, isKey = false): Promise<Uint8Array> {
   await registry.register(`${topic}-${isKey ? "key" : "value"}`, schema);
-  return (await writerFor(registry, { schema }, { topic, isKey })).encode(parseExactJson(json), "json");
+  return (await writerFor(registry, { schema }, { topic, isKey })).encode(parseJson(json), "json");
 }
 
 it("decodes each version of Avro, Protobuf and JSON Schema values with exact types", async () => {

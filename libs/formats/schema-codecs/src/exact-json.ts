@@ -1,9 +1,6 @@
 // JSON that loses nothing. `JSON.parse` rounds numbers and drops duplicate keys; `JSON.stringify` turns NaN into null and a Set into {}.
-// `mayConvert()` is true if the program has asked for those lossy conversions, and they are then applied instead of an error.
-import { types } from "node:util";
 import { buildJson, closingQuote, type JsonBuilder } from "@moldau/schema-language";
 import { Mismatch, shortened } from "./codec-error";
-import { mayConvert } from "./conversions";
 import { ExactNumber, numberOf } from "./numbers";
 import { afterToJson, entriesOf, type Fields, put, under, unexpected } from "./objects";
 
@@ -19,7 +16,7 @@ const exactValues: JsonBuilder<Fields> = {
   number: numberOf,
   object: () => ({}),
   set(object, key, value) {
-    if (Object.hasOwn(object, key) && !mayConvert())
+    if (Object.hasOwn(object, key))
       throw new SyntaxError(`the key ${shortened(JSON.stringify(key), 40)} occurs twice in an object`);
     put(object, key, value);
   },
@@ -87,18 +84,16 @@ function print(given: unknown, margin: string, indent: string): string {
   if (Object.is(value, -0)) return "-0";
   if (value === null || typeof value === "boolean" || Number.isFinite(value)) return String(value);
   if (typeof value === "bigint" || value instanceof ExactNumber) return value.toString();
-  if (typeof value !== "object" && mayConvert()) return "null";
   const inner = margin + indent;
   const joined = (parts: string[]) => (parts.length === 0 ? "" : inner + parts.join(`,${inner}`) + margin);
   if (Array.isArray(value))
     return `[${joined(Array.from(value, (item, i) => under(i, () => print(item, inner, indent))))}]`;
-  const entries = entriesOf(value) ?? (mayConvert() ? ownEntriesOf(value) : undefined);
+  const entries = entriesOf(value);
   if (entries === undefined) throw unexpected("a JSON value", value);
   const members = [];
   for (const [key, member] of entries) {
     if (typeof key !== "string") throw unexpected("a string as a key", key);
     if (member === undefined || typeof member === "function") continue;
-    if (typeof member === "symbol" && mayConvert()) continue;
     try {
       members.push(`${JSON.stringify(key)}:${indent && " "}${print(member, inner, indent)}`);
     } catch (error) {
@@ -106,10 +101,4 @@ function print(given: unknown, margin: string, indent: string): string {
     }
   }
   return `{${joined(members)}}`;
-}
-
-/** What `JSON.stringify` prints of a typed array or an `Error`. It would print a `Set` as `{}`, which loses all of its content. */
-function ownEntriesOf(value: unknown): [string, unknown][] | undefined {
-  const entries = Object.entries(value as object);
-  return entries.length > 0 || types.isTypedArray(value) || types.isNativeError(value) ? entries : undefined;
 }

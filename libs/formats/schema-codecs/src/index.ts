@@ -3,7 +3,6 @@ export { ByteReader, ByteWriter } from "./bytes";
 export type { Codec, CompiledSchema, Form, MessageIndexes, SchemaSource } from "./codec";
 export { CodecError } from "./codec-error";
 export { compiledBytes, compileSchema } from "./compile-schema";
-export { withConversions } from "./conversions";
 export { parseJson, printJson } from "./exact-json";
 export { type Example, exampleOf } from "./examples/example-of";
 export {

@@ -1,9 +1,7 @@
 // Numbers that a double cannot hold, and the rules for fitting a number into an integer or floating-point type.
-// A lossy result is an error, unless the program has allowed JavaScript's usual conversions. `mayConvert()` reports that
-// choice, and `converted(result, problem)` returns the result or throws the problem accordingly.
+// A lossy result is an error.
 import { shortestFloat } from "@moldau/rows";
 import { Mismatch, shortened } from "./codec-error";
-import { converted, mayConvert } from "./conversions";
 
 const decimalText = /^(-?)(\d+)(?:\.(\d+))?(?:e([+-]?\d+))?$/i;
 
@@ -54,15 +52,7 @@ export function numberOf(text: string): Numeric {
   const double = Number(text);
   if (/^-?\d{1,1000}$/.test(text)) return Number.isSafeInteger(double) ? double : BigInt(text);
   const isExact = Number.isFinite(double) && (String(double) === text || compareNumbers(double, text) === 0);
-  return isExact || (mayConvert() && isPrintedDouble(text, double)) ? double : new ExactNumber(text);
-}
-
-/**
- * Whether a number's text may be a printed double. Other languages print a double with up to 17 digits, as in
- * 0.10000000000000001.
- */
-function isPrintedDouble(text: string, double: number): boolean {
-  return Number.isFinite(double) && double !== 0 && decimalOf(text).digits.length <= 17;
+  return isExact ? double : new ExactNumber(text);
 }
 
 /** Returns undefined unless the string is a JSON number. */
@@ -92,9 +82,6 @@ export function isWhole(value: Numeric): boolean {
 
 export function isMultiple(value: Numeric, divisor: Numeric): boolean {
   if (Number.isSafeInteger(value) && Number.isSafeInteger(divisor)) return Number(value) % Number(divisor) === 0;
-  // The sum 0.1 + 0.2 is meant as a multiple of 0.01.
-  const quotient = Number(value) / Number(divisor);
-  if (mayConvert() && Math.abs(quotient - Math.round(quotient)) <= 1e-6) return true;
   const [x, y] = [decimalOf(value), decimalOf(divisor)];
   if (x.sign === 0) return true;
   if (x.exponent < y.exponent) return false;
@@ -129,7 +116,7 @@ export function asDouble(value: Numeric): number {
     if (compareNumbers(double.toPrecision(precision), value) === 0) return double;
     if (typeof value === "bigint" && BigInt(double) === value) return double;
   }
-  return converted(double, `a double cannot hold ${shortened(String(value), 40)}; it would become ${double}`);
+  throw new Mismatch(`a double cannot hold ${shortened(String(value), 40)}; it would become ${double}`);
 }
 
 /**
@@ -143,7 +130,7 @@ export function asFloat(value: Numeric): number {
   const losesDigits =
     Math.abs(double) <= Number.MAX_SAFE_INTEGER && Math.abs(float - double) >= 1 && shortestFloat(float) !== double;
   if (float !== 0 && Number.isFinite(float) && !losesDigits) return float;
-  return converted(float, `a float cannot hold ${shortened(String(value), 40)}; it would become ${float}`);
+  throw new Mismatch(`a float cannot hold ${shortened(String(value), 40)}; it would become ${float}`);
 }
 
 /** JSON has no literals for these, so Avro and Protobuf write them as strings. */

@@ -1,9 +1,7 @@
 // How the codecs look at JavaScript values. Type tests also work across realms, such as Jest's sandbox.
-// `mayConvert()` is true if the program has allowed JavaScript's usual lossy conversions. A `Mismatch` is the error for a
-// value that does not fit its schema.
+// A `Mismatch` is the error for a value that does not fit its schema.
 import { types } from "node:util";
 import { Mismatch, shortened } from "./codec-error";
-import { mayConvert } from "./conversions";
 import { isNumeric, numberIn } from "./numbers";
 
 export type Fields = Record<string, unknown>;
@@ -57,12 +55,12 @@ export function put(object: Fields, key: string, value: unknown): void {
   else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
 }
 
-/** Applies `toJSON` as `JSON.stringify` does, except that an invalid `Date` becomes null only as a conversion. */
+/** Applies `toJSON` as `JSON.stringify` does, except that an invalid `Date` is rejected. */
 export function afterToJson(value: unknown): unknown {
   // Programs define `BigInt.prototype.toJSON`, because `JSON.stringify` rejects a bigint without it.
   if (typeof value === "bigint") return withoutRawJson((value as { toJSON?(): unknown }).toJSON?.() ?? value);
   if (typeof value !== "object" || value === null || isNumeric(value)) return value;
-  if (types.isDate(value)) return mayConvert() ? value.toJSON() : new Date(millisecondsOf(value)).toISOString();
+  if (types.isDate(value)) return new Date(millisecondsOf(value)).toISOString();
   if (types.isBoxedPrimitive(value)) return value.valueOf();
   return withoutRawJson("toJSON" in value && typeof value.toJSON === "function" ? value.toJSON() : value);
 }
@@ -81,8 +79,7 @@ export function millisecondsOf(date: Date): number {
 
 /** UTF-8 cannot encode half of a surrogate pair, and encoders replace it with U+FFFD. */
 export function wellFormed(text: string): string {
-  if (!mayConvert() && /\p{Surrogate}/u.test(text))
-    throw new Mismatch("the string has a lone surrogate, which UTF-8 cannot encode");
+  if (/\p{Surrogate}/u.test(text)) throw new Mismatch("the string has a lone surrogate, which UTF-8 cannot encode");
   return text;
 }
 

@@ -12,9 +12,9 @@ import { mayTopicAppear } from "./retry";
 
 /** Creates the parts from which another client's API can be built. They connect with the first request. */
 export function createClientParts(given: ClientOptions, connectionHooks: ConnectionHooks = {}): ClientParts {
-  const common = readOptions(given);
+  const common = readOptions("createClientParts", given);
   const cluster = new Cluster(common, connectionHooks);
-  const read = <Options>(options: Options) => readOptions({ ...common, ...options });
+  const read = <Options>(options: Options) => readOptions("createClientParts", { ...common, ...options });
   return {
     admin: adminOf(cluster),
     producer: (options, hooks) => new BufferedProducer(cluster, read(options), undefined, hooks),

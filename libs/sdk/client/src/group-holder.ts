@@ -29,7 +29,7 @@ interface Hold {
  * a group that has a member, and the deletion or change of its offsets, and they do not let its offsets expire.
  */
 export function createGroupHolder(client: ClientOptions, options: GroupHolderOptions): GroupHolder {
-  return new Holder(readOptions(client), options);
+  return new Holder(readOptions("createGroupHolder", client), options);
 }
 
 class Holder implements GroupHolder {

@@ -32,7 +32,7 @@ const rejoinErrors: readonly number[] = [
 ];
 
 export const joinGroup: JoinGroup = (client, protocol) =>
-  new Member(new Cluster(readOptions(client)), onlyOffer(protocol));
+  new Member(new Cluster(readOptions("joinGroup", client)), onlyOffer(protocol));
 
 /** Adapts a single protocol to `GroupProtocols`, which can offer several in one JoinGroup. */
 function onlyOffer(protocol: GroupProtocol): GroupProtocols {

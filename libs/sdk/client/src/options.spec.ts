@@ -1,7 +1,9 @@
 import type { ConsumerOptions, ProducerOptions } from "./api";
+import { createAdmin, createConsumer, createProducer, deadLetters, startSchedule, text, typed } from "./index";
 import { readOptions } from "./options";
 
-const read = (options: object) => readOptions({ bootstrap: ["a:1"], ...options } as ConsumerOptions & ProducerOptions);
+const read = (options: object) =>
+  readOptions("call", { bootstrap: ["a:1"], ...options } as ConsumerOptions & ProducerOptions);
 
 it("takes Kafka's words, and numbers as digits", () => {
   expect(
@@ -12,11 +14,15 @@ it("takes Kafka's words, and numbers as digits", () => {
 
 it("takes the names that other clients and Kafka's configuration have, where ours is absent", () => {
   const options = { brokers: ["a:1"], "group.id": "g", "auto.offset.reset": "earliest" };
-  expect(readOptions(options as never)).toMatchObject({ bootstrap: ["a:1"], groupId: "g", offsetReset: "earliest" });
+  expect(readOptions("call", options as never)).toMatchObject({
+    bootstrap: ["a:1"],
+    groupId: "g",
+    offsetReset: "earliest",
+  });
 });
 
-it("leaves options alone that it does not know, and drops undefined ones", () => {
-  expect(read({ clientId: undefined, extra: 1 })).toEqual({ bootstrap: ["a:1"], extra: 1 });
+it("drops undefined options", () => {
+  expect(read({ clientId: undefined, extra: undefined })).toEqual({ bootstrap: ["a:1"] });
 });
 
 it.each([
@@ -69,24 +75,48 @@ it("takes Kafka's and kafkajs's words for times, sizes and where to start", () =
 
 it.each([
   [{ "security.protocol": "sasl_ssl" }, "SASL_SSL needs the options tls and sasl"],
-  [
-    { "sasl.password": "secret" },
-    "sasl.password: this client has no such option; optionsFromProperties converts it to tls and sasl",
-  ],
+  [{ "sasl.password": "secret" }, "sasl.password is not an option; optionsFromProperties converts it to tls and sasl"],
   [{ fromBeginning: "yes" }, "fromBeginning: expected true or false"],
 ])("does not pass over %j", (options, message) => {
   expect(() => read(options)).toThrow(message);
 });
 
-it.each([
-  [{ "enable.auto.commit": true }, "enable.auto.commit: this client has no such option"],
-  [{ createPartitioner: () => 0 }, "set the partition of a record instead"],
-])("accepts %j, and warns once that it has no effect", (options, message) => {
-  const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  read(options);
-  read(options);
-  expect(warn.mock.calls).toEqual([[expect.stringContaining(message), "MoldauWarning"]]);
-  warn.mockRestore();
+describe("an unknown option is rejected with its remedy", () => {
+  const bootstrap = ["a:1"];
+  const consumer = (options: object) => createConsumer({ bootstrap, ...options });
+  const producer = (options: object) => createProducer({ bootstrap, ...options });
+  const schedule = { bootstrap, topic: "t", name: "n", cron: "0 8 * * *" };
+
+  it.each<[string, () => unknown]>([
+    ["createConsumer: isolationLevel is not an option; use isolation", () => consumer({ isolationLevel: 1 })],
+    ["groupid is not an option; use groupId", () => consumer({ groupid: "g" })],
+    ["enable.auto.commit is not an option; each and for await commit", () => consumer({ "enable.auto.commit": true })],
+    ["tls: minVersion is not an option; use protocols", () => consumer({ tls: { minVersion: "TLSv1.3" } })],
+    ["subscribe: from is not an option", () => consumer({ groupId: "g" }).subscribe({ topic: "t", from: 0 } as never)],
+    ["each: concurency is not an option; did you mean", () => consumer({}).each(jest.fn(), { concurency: 2 } as never)],
+    ["transactional.id is not an option; use createTransactionalProducer", () => producer({ "transactional.id": "t" })],
+    ["delay is not an option; use delayMs", () => producer({}).send({ topic: "t", value: "v", delay: 1 } as never)],
+    ["acks is not an option", () => producer({}).send({ topic: "t", acks: 0, messages: [{ value: "v" }] } as never)],
+    [
+      "createTopic: numPartitions is not an option; use partitions",
+      () => createAdmin({ bootstrap }).createTopic({ name: "t", numPartitions: 3 } as never),
+    ],
+    [
+      "alterConfigs: dryRun is not an option; the options are validateOnly, ignorePolicies",
+      () => createAdmin({ bootstrap }).alterConfigs({ type: "topic", name: "t" }, {}, { dryRun: true } as never),
+    ],
+    ["startSchedule: tz is not an option; use timeZone", () => startSchedule({ ...schedule, tz: "UTC" } as never)],
+    ["deadLetters: topics is not an option; did you mean topic?", () => deadLetters({ topics: [] } as never)],
+    ["typed: values is not an option; did you mean value?", () => typed({ values: text } as never, jest.fn())],
+  ])("%s", async (message, call) => {
+    await expect(Promise.try(call)).rejects.toThrow(message);
+  });
+
+  it("unless it belongs to another client that shares the object", async () => {
+    const shared = { bootstrap, groupId: "g", "linger.ms": 5 };
+    const clients = [createProducer(shared), createConsumer(shared), createAdmin(shared)];
+    await expect(Promise.all(clients.map((client) => client.close()))).resolves.toHaveLength(3);
+  });
 });
 
 it("reads getters, methods and inherited fields, also in tls and sasl, and runs no getter of the program's own", () => {
@@ -109,7 +139,10 @@ it("reads getters, methods and inherited fields, also in tls and sasl, and runs 
   class Options {
     readonly tls = new Tls();
     readonly sasl = new Sasl();
-    assigned = 0;
+    #assigned = 0;
+    get assigned() {
+      return this.#assigned;
+    }
     get bootstrap() {
       return ["a:1"];
     }
@@ -120,11 +153,11 @@ it("reads getters, methods and inherited fields, also in tls and sasl, and runs 
       throw new Error("DATABASE_URL is not set");
     }
     onAssigned() {
-      this.assigned++;
+      this.#assigned++;
     }
   }
   const given = new Options();
-  const options = readOptions(given as unknown as ConsumerOptions);
+  const options = readOptions("call", given as unknown as ConsumerOptions);
   expect(options).toMatchObject({
     bootstrap: ["a:1"],
     isolation: "read_committed",
@@ -133,5 +166,5 @@ it("reads getters, methods and inherited fields, also in tls and sasl, and runs 
   });
   options.onAssigned!([], 1);
   expect([given.assigned, (options.sasl as Sasl).token()]).toEqual([1, "secret"]);
-  expect(() => readOptions(Object.create({ bootstrap: ["a:1"], acks: 2 }) as object)).toThrow("acks: expected");
+  expect(() => readOptions("call", Object.create({ bootstrap: ["a:1"], acks: 2 }) as object)).toThrow("acks: expected");
 });

@@ -1,13 +1,13 @@
 /**
  * Validates and converts the options of producers, consumers and the admin client. Each option has a `Rule`. The names that
- * Kafka's properties and other Node clients use are accepted as aliases, and options that have no effect here cause a
- * warning.
+ * Kafka's properties and other Node clients use are accepted as aliases, and unknown options are rejected.
  */
-import { fieldsOf, KafkaError, namesOf } from "@moldau/base";
+import { fieldsOf, KafkaError, namesOf, type OptionNames } from "@moldau/base";
+import type { ClientOptions, ConsumerOptions, ProducerOptions } from "./api";
+import { checkOptions } from "./check-options";
 import { KafkaClientError } from "./client-error";
 import { checkProtocol } from "./parse-address";
 import { readSasl, readTls } from "./security/read-options";
-import { warnOnce } from "./warn-once";
 
 /** Converts an option's value to its type; returns undefined if the value is invalid. */
 type Reading = (given: unknown) => unknown;
@@ -87,7 +87,7 @@ function isAssignor(given: unknown): boolean {
   return typeof name === "string" && name !== "" && typeof assign === "function";
 }
 
-const rules: Readonly<Record<string, Rule>> = {
+const clientRules = {
   bootstrap: addresses,
   clientId: text,
   timeoutMs: number(1, "milliseconds"),
@@ -106,6 +106,10 @@ const rules: Readonly<Record<string, Rule>> = {
     ...callback,
     read: (given) => (typeof given === "function" ? withoutThrowing(given as () => unknown) : undefined),
   },
+  onEvent: callback,
+} satisfies Record<keyof ClientOptions, Rule>;
+
+const producerRules = {
   acks,
   compression: word("none", "gzip", "snappy", "lz4", "zstd"),
   idempotent: flag,
@@ -113,8 +117,11 @@ const rules: Readonly<Record<string, Rule>> = {
   lingerMs: limit("milliseconds"),
   batchBytesMax: limit("bytes"),
   bufferBytesMax: limit("bytes"),
-  transactionalId: text,
-  transactionTimeoutMs: number(1, "milliseconds"),
+} satisfies Record<Exclude<keyof ProducerOptions, keyof ClientOptions>, Rule>;
+
+const transactionRules = { transactionalId: text, transactionTimeoutMs: number(1, "milliseconds") };
+
+const consumerRules = {
   groupId: text,
   groupProtocol: word("classic", "consumer"),
   groupInstanceId: text,
@@ -132,14 +139,24 @@ const rules: Readonly<Record<string, Rule>> = {
   fetchBytesMax: limit("bytes", 1),
   isInspection: flag,
   decompressedBytesMax: number(1, "bytes"),
-  onEvent: callback,
   onAssigned: callback,
   onRevoked: callback,
   onLost: callback,
   onOutOfRange: callback,
   onTruncated: callback,
+} satisfies Record<Exclude<keyof ConsumerOptions, keyof ClientOptions>, Rule>;
+
+const rules: Readonly<Record<string, Rule>> = {
+  ...clientRules,
+  ...producerRules,
+  ...transactionRules,
+  ...consumerRules,
   onReadable: callback,
 };
+
+export const PRODUCER_OPTIONS = Object.keys(producerRules);
+export const TRANSACTION_OPTIONS = Object.keys(transactionRules);
+export const CONSUMER_OPTIONS = Object.keys(consumerRules);
 
 /** What other clients, and Kafka's own configuration, call an option. */
 const aliases: Readonly<Record<string, string>> = {
@@ -188,31 +205,36 @@ const flagAliases: Readonly<Record<string, readonly [name: string, ifTrue: strin
   readUncommitted: ["isolation", "read_uncommitted", "read_committed"],
 };
 
-/** Options of other clients that decide where records go or what is committed: the program must learn that they have no effect. */
-const unsupportedOptions: Readonly<Record<string, string>> = {
+const COMMITS = "each and for await commit the records that were handled, and poll commits nothing";
+
+/** What to do instead of the options of other clients. */
+const remedies: Readonly<Record<string, string>> = {
+  isolationLevel: "use isolation",
+  autoOffsetReset: "use offsetReset",
+  transactionalId: "use createTransactionalProducer",
   createPartitioner: "set the partition of a record instead",
   partitioner: "set the partition of a record instead",
   serializers: "use typedProducer",
   deserializers: "use typed",
-  autoCommit: "each and for await commit handled records; poll commits nothing",
-  autocommit: "each and for await commit handled records; poll commits nothing",
+  autoCommit: COMMITS,
+  enableAutoCommit: COMMITS,
 };
 
-/** Settings of a share group. The two exceptions are settings of Java's share consumer. */
-const shareGroupKey = /^((moldau\.)?share\.(?!acknowledgement\.|acquire\.)|errors\.deadletterqueue\.)/;
-
-const knownNames = [rules, aliases, flagAliases, unsupportedOptions].flatMap((table) => Object.keys(table));
+const knownNames = [...[rules, aliases, flagAliases].flatMap((table) => Object.keys(table)), "security.protocol"];
 
 /**
  * Reads the options of a client, which may come from plain JavaScript or from a configuration file. Kafka's own spellings and
  * numeric strings are converted. An invalid value is rejected when the client is created, not after its first records. Options
- * with the value undefined count as absent; getters, methods and inherited fields count like own properties. @throws
- * KafkaClientError
+ * with the value undefined count as absent; getters, methods and inherited fields count like own properties.
+ *
+ * `own.names` are the options of `call` besides those of all clients. Unless `own.accepted` lists fewer, those of producers and
+ * consumers are accepted too, so that a program can keep one object for all of its clients.
+ * @throws KafkaClientError
  */
-export function readOptions<O extends object>(options: O): O {
+export function readOptions<O extends object>(call: string, options: O, own: OptionNames = { names: [] }): O {
+  checkNames(call, options, own);
   const read: Record<string, unknown> = {};
-  const names = [...knownNames, ...namesOf(options).filter((name) => name.includes("."))];
-  for (const [name, given] of Object.entries(fieldsOf(options, names))) {
+  for (const [name, given] of Object.entries(fieldsOf(options, knownNames))) {
     if (given !== undefined) read[name] = readOption(name, given);
   }
   for (const [other, name] of Object.entries(aliases)) {
@@ -221,7 +243,8 @@ export function readOptions<O extends object>(options: O): O {
   for (const [other, [name, ifTrue, ifFalse]] of Object.entries(flagAliases)) {
     if (read[other] !== undefined) read[name] ??= readOption(other, read[other], flag) ? ifTrue : ifFalse;
   }
-  reportUnknown(read);
+  const protocol = read["security.protocol"];
+  if (protocol !== undefined) checkProtocol("security.protocol", String(protocol), read);
   if (read.bootstrap === undefined) {
     const what = 'bootstrap: no address of the cluster; give at least one, e.g. bootstrap: ["127.0.0.1:9092"]';
     throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
@@ -229,32 +252,25 @@ export function readOptions<O extends object>(options: O): O {
   return read as O;
 }
 
-/**
- * Reports unknown options. A name with dots is meant for a Kafka client. Other unknown names may be the program's own, in an
- * object that it uses for more. Only security settings are errors, since a connection must not be less protected than its
- * program believes.
- */
-function reportUnknown(read: Readonly<Record<string, unknown>>): void {
-  for (const [name, given] of Object.entries(read)) {
-    if (name === "security.protocol") checkProtocol(name, String(given), read);
-    else if (/^(ssl|sasl)\./.test(name)) {
-      const what = `${name}: this client has no such option; optionsFromProperties converts it to tls and sasl`;
-      throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
-    } else if (Object.hasOwn(unsupportedOptions, name) || (name.includes(".") && aliases[name] === undefined)) {
-      const remedy =
-        unsupportedOptions[name] ?? (shareGroupKey.test(name) ? "set it with moldau config set group" : "remove it");
-      warnOnce(`${name}: this client has no such option, so it has no effect; ${remedy}`);
-    }
-  }
+function checkNames(call: string, options: object, own: OptionNames): void {
+  const names = [...own.names, ...Object.keys(clientRules)];
+  const allowed = [...names, ...(own.accepted ?? Object.keys(rules))];
+  const spellings = [...Object.entries(aliases), ...Object.entries(flagAliases)]
+    .filter(([, meaning]) => allowed.includes(typeof meaning === "string" ? meaning : meaning[0]))
+    .map(([other]) => other);
+  const security = namesOf(options)
+    .filter((name) => /^(ssl|sasl)\./.test(name))
+    .map((name) => [name, "optionsFromProperties converts it to tls and sasl"] as const);
+  checkOptions(call, options, {
+    names,
+    accepted: [...allowed, ...spellings, "security.protocol"],
+    remedies: { ...remedies, ...Object.fromEntries(security), ...own.remedies },
+  });
 }
 
-/** Loops commit the records that were handled, which a program that turns off automatic commits does not expect. */
-export function checkMayCommitAutomatically(options: object): void {
-  for (const name of ["autoCommit", "autocommit", "enable.auto.commit"]) {
-    if (String((options as Record<string, unknown>)[name]) !== "false") continue;
-    const what = `${name} is false, but each and for await commit the records that were handled; use poll and commit`;
-    throw new KafkaClientError(what, KafkaError.INVALID_REQUEST);
-  }
+/** The options that all clients have, without those of a worker or another user of a client. */
+export function clientOptionsOf(read: ClientOptions): ClientOptions {
+  return Object.fromEntries(Object.entries(read).filter(([name]) => name in clientRules)) as ClientOptions;
 }
 
 export function readOption(

@@ -5,7 +5,7 @@ import { readOptions } from "./options";
 
 /** Connects with the first request. */
 export function createProtocolClient(options: ClientOptions): ProtocolClient {
-  const cluster = new Cluster(readOptions(options));
+  const cluster = new Cluster(readOptions("createProtocolClient", options));
   return {
     admin: adminOf(cluster),
     requestAny: (call, request) => cluster.askAny(call, request),

@@ -33,17 +33,18 @@ it("what cannot be read is a failure that names the record", async () => {
   );
 });
 
-it("an outage of a deserializer fails the record by default", async () => {
-  const cause = { retriable: true, message: "down" };
-  const handle = typed({ value: { ...text, deserialize: jest.fn().mockRejectedValue(cause) } }, jest.fn());
-  await expect(handle(incoming("x"), context)).rejects.toMatchObject({ cause });
+it("text is exact in both directions, or rejected", () => {
+  const place = { topic: "orders", isKey: false };
+  expect(text.deserialize(Buffer.from("\ufeffa\ufffd"), place)).toBe("\ufeffa\ufffd");
+  expect(() => text.deserialize(Buffer.from("é", "latin1"), place)).toThrow("not UTF-8");
+  expect(() => text.serialize("a\ud83d", place)).toThrow("lone surrogate");
 });
 
-it("a record can wait during an outage of its deserializer", async () => {
+it("a record waits during an outage of its deserializer", async () => {
   const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => {});
   const deserialize = jest.fn().mockRejectedValueOnce({ retriable: true, message: "down" }).mockResolvedValue("read");
   const handle = jest.fn();
-  await typed({ value: { ...text, deserialize } }, handle, { waitsDuringOutages: true })(incoming("x"), context);
+  await typed({ value: { ...text, deserialize } }, handle)(incoming("x"), context);
   expect([handle.mock.calls, warn.mock.calls.length]).toMatchObject([[[{ value: "read" }, {}]], 1]);
   warn.mockRestore();
 });

@@ -1,3 +1,4 @@
+import { isUtf8 } from "node:buffer";
 import { setTimeout as delay } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import { isOutage, OUTAGE_RETRY_MS } from "@moldau/extensions";
@@ -12,25 +13,40 @@ import type {
   TypedProducer,
   TypedRecord,
 } from "./api";
+import { checkOptions } from "./check-options";
 import { KafkaClientError } from "./client-error";
 import { asBuffer } from "./consumer/fetched-records";
+import { parseJsonText, printJsonText } from "./json-text";
 import { plainRecord, readHeaders, viewOf } from "./producer/read-record";
 import { partitionName } from "./topic-partition";
 
-/** UTF-8, like Java's StringSerializer. */
+/** UTF-8, like Java's StringSerializer, but it rejects text and bytes that would be replaced with U+FFFD. */
 export const text: Serde<string | null> = {
-  serialize: (value) => value,
-  deserialize: (bytes) => (bytes === null ? null : asBuffer(bytes).toString()),
+  serialize(value) {
+    if (typeof value !== "string" || value.isWellFormed()) return value;
+    throw new TypeError("the string has a lone surrogate, which UTF-8 cannot encode");
+  },
+  deserialize: (bytes) => (bytes === null ? null : textOf(bytes)),
   sharesBytes: false,
 };
 
-/** JSON. A null value, which deletes a key in a compacted topic, stays null. */
+/**
+ * JSON. It rejects a value that would change, such as NaN or a `Set`, and reads an integer that a `number` cannot hold as a `bigint`.
+ * A null value, which deletes a key in a compacted topic, stays null.
+ */
 export function json<T>(): Serde<T> {
   return {
-    serialize: (value) => (value === null ? null : JSON.stringify(value)),
-    deserialize: (bytes) => (bytes === null ? null : JSON.parse(asBuffer(bytes).toString())) as T,
+    serialize: (value) => (value === null ? null : printJsonText(value)),
+    deserialize: (bytes) => (bytes === null ? null : parseJsonText(textOf(bytes))) as T,
     sharesBytes: false,
   };
+}
+
+function textOf(bytes: Uint8Array): string {
+  const decoded = asBuffer(bytes).toString();
+  if (decoded.includes("\ufffd") && !isUtf8(bytes))
+    throw new TypeError("the bytes are not UTF-8; read them without a serde");
+  return decoded;
 }
 
 const RETRIES_PER_WARNING = 60;
@@ -38,20 +54,19 @@ const RETRIES_PER_WARNING = 60;
 const bytes: Serde<Uint8Array | null> = { serialize: (value) => value, deserialize: (value) => value };
 
 /**
- * Wraps a handler for `each`, so that it receives deserialized keys and values. With `waitsDuringOutages`, a record waits while a
- * schema registry is unavailable, instead of failing.
+ * Wraps a handler for `each`, so that it receives deserialized keys and values. A record waits while a schema registry is
+ * unavailable.
  */
 export function typed<K = Uint8Array | null, V = Uint8Array | null>(
   serdes: Serdes<K, V>,
   handle: (record: TypedRecord<K, V>, context: HandlerContext) => void | Promise<void>,
-  options: { readonly waitsDuringOutages?: boolean | undefined } = {},
 ): Handler {
+  checkOptions("typed", serdes, { names: ["key", "value"], accepted: ["topic"] });
   const { key, value } = withDefaults(serdes);
   return async (record, context) => {
-    const outageWaitSignal = options.waitsDuringOutages ? context.signal : undefined;
     const read = await Promise.all([
-      readPart(record, key, true, outageWaitSignal),
-      readPart(record, value, false, outageWaitSignal),
+      readPart(record, key, true, context.signal),
+      readPart(record, value, false, context.signal),
     ]);
     await handle({ ...record, key: read[0], value: read[1] }, context);
   };
@@ -62,6 +77,7 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
   producer: RecordSink,
   serdes: Serdes<K, V> & { topic?: string },
 ): TypedProducer<K, V> {
+  checkOptions("typedProducer", serdes, { names: ["topic", "key", "value"] });
   const { topic: defaultTopic } = serdes;
   const { key, value } = withDefaults(serdes);
   const serialize = async (record: Parameters<TypedProducer<K, V>["send"]>[0]): Promise<OutgoingRecord> => {
@@ -111,12 +127,7 @@ function withDefaults<K, V>({ key, value }: Serdes<K, V>): Required<Serdes<K, V>
   return { key: key ?? (bytes as Serde<unknown> as Serde<K>), value: value ?? (bytes as Serde<unknown> as Serde<V>) };
 }
 
-async function readPart<T>(
-  record: IncomingRecord,
-  serde: Serde<T>,
-  isKey: boolean,
-  outageWaitSignal: AbortSignal | undefined,
-): Promise<T> {
+async function readPart<T>(record: IncomingRecord, serde: Serde<T>, isKey: boolean, signal: AbortSignal): Promise<T> {
   for (let retries = 0; ; retries++) {
     try {
       return await serde.deserialize(isKey ? record.key : record.value, {
@@ -125,10 +136,10 @@ async function readPart<T>(
         headers: record.headers,
       });
     } catch (cause) {
-      if (outageWaitSignal === undefined || !isOutage(cause)) throw unreadable(record, isKey, cause);
+      if (!isOutage(cause)) throw unreadable(record, isKey, cause);
       if (retries % RETRIES_PER_WARNING === 0)
         process.emitWarning(`${partitionName(record)} waits until its records can be deserialized: ${cause.message}`);
-      await delay(OUTAGE_RETRY_MS, undefined, { signal: outageWaitSignal });
+      await delay(OUTAGE_RETRY_MS, undefined, { signal });
     }
   }
 }

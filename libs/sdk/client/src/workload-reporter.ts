@@ -173,7 +173,7 @@ class Reporter implements WorkloadReporter {
 function connect(client: ClientOptions): Cluster {
   const own = { timeoutMs: REQUEST_MS, traceparent: () => "", onEvent: undefined };
   const shared = connections.get(client) ?? {
-    cluster: new Cluster(Object.assign({}, readOptions(client), own)),
+    cluster: new Cluster(Object.assign({}, readOptions("createWorkloadReporter", client), own)),
     users: 0,
   };
   connections.set(client, shared);

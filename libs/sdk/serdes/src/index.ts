@@ -5,13 +5,14 @@ export {
   type GeneratedMessage,
   type MessageIndexes,
   namesSchema,
+  parseJson,
+  printJson,
   type SubjectStrategy,
   typeScriptOf,
 } from "@moldau/schema-codecs";
 export type * from "./api";
 export { compareSchemas, type SchemaComparison } from "./compare-schemas";
 export { generatedSchema } from "./generated";
-export { parseExactJson, parseJson, printJson } from "./json";
 export { type ReadOptions, readRecord, type ReadValue } from "./read-record";
 export { createRegistryClient, type RegistryClient, registryInTrace } from "./registry-client";
 export { SchemaRegistryError } from "./registry-error";

@@ -10,7 +10,6 @@ import {
   schemaHeaderName,
   type SchemaId,
   subjectName,
-  withConversions,
 } from "@moldau/schema-codecs";
 import type { SchemaVersion } from "./api";
 import { compile, type Compiled, compiledById } from "./compiled";
@@ -132,7 +131,7 @@ export async function preparedSerde<T>(
       const decode = (compiled: CompiledSchema | Error) => {
         if (compiled instanceof Error) throw compiled;
         const { codec, payload } = open(compiled, options);
-        const value = withConversions(!choice.exact, () => codec.decode(payload, form, reader)) as T;
+        const value = codec.decode(payload, form, reader) as T;
         // Equal keys must have equal bytes, whichever schema they arrived with.
         if (followsInput && !isKey && !schemas.initial.has(id)) inputWriters.noteOrigin(value, id);
         return value;

@@ -5,7 +5,6 @@ import {
   readFrame,
   type RecordPart,
   subjectName,
-  withConversions,
 } from "@moldau/schema-codecs";
 import { compiledById } from "./compiled";
 import type { RegistryClient } from "./registry-client";
@@ -18,8 +17,6 @@ export interface ReadOptions extends RecordPart {
   readonly subject?: string;
   /** The schema whose shape the value gets. */
   readonly reader?: Codec;
-  /** Keeps every digit of a JSON fraction, and rejects a value that the reader's type would change. Default: false. */
-  readonly exact?: boolean;
   /** Protobuf: how the writer counted nested messages. It is needed only if an error or a warning asks for it. */
   readonly messageIndexes?: MessageIndexes;
 }
@@ -48,7 +45,7 @@ export async function readRecord(
   const { schema, compiled } = await compiledById(registry, schemaId, subject);
   const { codec, payload } = open(compiled, { messageIndexes, reader, onAmbiguous });
   return {
-    value: withConversions(!options.exact, () => codec.decode(payload, options.form, reader)),
+    value: codec.decode(payload, options.form, reader),
     schemaType: schema.schemaType ?? "AVRO",
     ...schemaId,
   };

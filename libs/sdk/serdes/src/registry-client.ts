@@ -1,10 +1,21 @@
 import { entriesOf, fieldsOf } from "@moldau/base";
 import { CodecError, type SchemaId, type SchemaSource } from "@moldau/schema-codecs";
+import { checkOptions } from "./check-options";
 import { LookupCache, type Lookup } from "./lookup-cache";
 import { memoryRegistryAt } from "./memory-registry";
 import type { RegistryOptions, Schema, SchemaReference, SchemaVersion } from "./api";
 import type { SchemaRegistryError } from "./registry-error";
 import { RegistryHttp } from "./registry-http";
+
+const OPTIONS: Record<keyof RegistryOptions, 1> = {
+  url: 1,
+  auth: 1,
+  tls: 1,
+  lookup: 1,
+  timeoutMs: 1,
+  latestTtlMs: 1,
+  cacheBytesMax: 1,
+};
 
 const REFERENCES_MAX = 1000;
 
@@ -13,6 +24,7 @@ const REFERENCES_MAX = 1000;
  * request.
  */
 export function createRegistryClient(options: RegistryOptions): RegistryClient {
+  checkOptions("createRegistryClient", options, OPTIONS);
   return new RegistryClient(options);
 }
 

@@ -2,13 +2,14 @@ import { fieldsOf } from "@moldau/base";
 import type { Serde } from "@moldau/client";
 import { type Codec, type Form, type MessageIndexes, schemaHeaderName } from "@moldau/schema-codecs";
 import type { Schema } from "./api";
+import { checkOptions } from "./check-options";
 import { compile } from "./compiled";
 import { InputWriters } from "./input-writers";
 import { KnownSchemas } from "./known-schemas";
 import { type PrepareContext, preparedSerde } from "./prepared-serde";
 import { readRecord } from "./read-record";
 import type { RegistryClient } from "./registry-client";
-import { type SchemaChoice, writerFor } from "./writer";
+import { CHOICE_OPTIONS, type SchemaChoice, writerFor } from "./writer";
 
 export interface SerdeOptions extends SchemaChoice {
   /** Default: `value`. */
@@ -28,8 +29,10 @@ export interface SerdeOptions extends SchemaChoice {
  * tombstone (`null`) stays `null`. The serializer also works for the topics and stores of `moldau/streams`.
  */
 export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions = {}): Serde<T> {
-  const { form, framing, messageIndexes, ...choice } = fieldsOf(options);
-  const { schema, subject, message, exact } = choice;
+  const names = { ...CHOICE_OPTIONS, form: 1, framing: 1, messageIndexes: 1 } satisfies Record<keyof SerdeOptions, 1>;
+  checkOptions("schemaSerde", options, names);
+  const { form, framing, messageIndexes, ...choice } = fieldsOf(options, Object.keys(names));
+  const { schema, subject, message } = choice;
   let reader: Promise<Codec> | undefined;
   const shared = { schemas: new KnownSchemas(registry), inputWriters: new InputWriters() };
   const readerOf = async (own: Schema) => {
@@ -69,9 +72,8 @@ export function schemaSerde<T>(registry: RegistryClient, options: SerdeOptions =
     async deserialize(bytes, context) {
       if (bytes === null) return null as T;
       const own = schema && (await (reader ??= readerOf(schema)));
-      return (
-        await readRecord(registry, bytes, { form, subject, exact, messageIndexes, reader: own, ...fieldsOf(context) })
-      ).value as T;
+      return (await readRecord(registry, bytes, { form, subject, messageIndexes, reader: own, ...fieldsOf(context) }))
+        .value as T;
     },
   };
   return serde;

@@ -7,10 +7,10 @@ import {
   schemaHeaderName,
   subjectName,
   type SubjectStrategy,
-  withConversions,
   writeSchemaId,
 } from "@moldau/schema-codecs";
 import type { Schema, SchemaVersion } from "./api";
+import { checkOptions } from "./check-options";
 import { compile, type Compiled, compiledById, sizeOf } from "./compiled";
 import type { RegistryClient } from "./registry-client";
 import type { SchemaRegistryError } from "./registry-error";
@@ -29,9 +29,18 @@ export interface SchemaChoice {
   /** False: `schema` must have been registered before (`auto.register.schemas`). */
   readonly register?: boolean;
   readonly normalize?: boolean;
-  /** Rejects a value that the usual conversion of its type would change, such as 16777217 as a float. Default: false. */
-  readonly exact?: boolean;
 }
+
+export const CHOICE_OPTIONS: Record<keyof SchemaChoice, 1> = {
+  schema: 1,
+  id: 1,
+  version: 1,
+  subject: 1,
+  strategy: 1,
+  message: 1,
+  register: 1,
+  normalize: 1,
+};
 
 /** Writes values of one registered schema. Its methods throw `CodecError`. */
 export interface Writer {
@@ -60,7 +69,10 @@ function digestOf(choice: SchemaChoice): string {
 
 /** Returns the writer for a choice of schema. The result is cached, so this can be called for each record. */
 export function writerFor(registry: RegistryClient, choice: SchemaChoice, context: SerdeContext): Promise<Writer> {
-  if (!digests.has(choice)) digests.set(choice, digestOf(choice));
+  if (!digests.has(choice)) {
+    checkOptions("writerFor", choice, CHOICE_OPTIONS);
+    digests.set(choice, digestOf(choice));
+  }
   const version = versionOf(choice);
   return registry.cached<Writer & { sizeBytes: number }>(
     `writer ${digests.get(choice)} ${context.isKey} ${context.topic}`,
@@ -106,13 +118,12 @@ async function choose(registry: RegistryClient, choice: SchemaChoice, context: S
 
 export function writerOf(
   { schema, compiled }: Omit<Chosen, "sizeBytes">,
-  { message, exact }: SchemaChoice,
+  { message }: SchemaChoice,
   { isKey }: SerdeContext,
 ): Writer {
   const { id, guid, subject, version, schemaType = "AVRO" } = schema;
   rejectEncryption(schema);
   const codec = compiled.codec(message);
-  const encode = (value: unknown, form?: Form) => withConversions(!exact, () => codec.encode(value, form));
   const prefix = writeSchemaId({ id }, codec);
   const header = { name: schemaHeaderName(isKey), value: guid === undefined ? prefix : writeSchemaId({ guid }, codec) };
   return {
@@ -120,8 +131,8 @@ export function writerOf(
     subject,
     version,
     schemaType,
-    encode: (value, form) => Buffer.concat([prefix, encode(value, form)]),
-    encodeWithHeader: (value, form) => ({ payload: encode(value, form), header }),
+    encode: (value, form) => Buffer.concat([prefix, codec.encode(value, form)]),
+    encodeWithHeader: (value, form) => ({ payload: codec.encode(value, form), header }),
   };
 }
 

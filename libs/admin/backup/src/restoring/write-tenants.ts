@@ -60,8 +60,9 @@ export async function writeTenants(admin: Admin, tenants: readonly SavedTenant[]
   await forEachAbortable(tenants, watcher, async ({ name, prefix, isDeleted, members }) => {
     if (!present.has(name)) await admin.createTenant(name, { prefix, isDeleted, adoptUsers: true });
     const assigned = new Set(present.get(name)?.users.flatMap((user) => (user.isAssigned ? user.principal : [])));
-    for (const { principal, ...role } of members)
-      if (!assigned.has(principal)) await admin.assignTenantUser(name, principal, { ...role, adoptUsers: true });
+    for (const { principal, admin: isAdmin, isBlocked } of members)
+      if (!assigned.has(principal))
+        await admin.assignTenantUser(name, principal, { admin: isAdmin, isBlocked, adoptUsers: true });
   });
 }
 

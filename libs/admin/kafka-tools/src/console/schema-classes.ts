@@ -72,8 +72,7 @@ export async function schemaFormatter(
   const format = formatterOf("DefaultMessageFormatter", new Map([...properties, ["value.deserializer", ""]]));
   const decode = async (record: IncomingRecord, part: Part) => {
     const { topic, headers, [part]: bytes } = record;
-    const read =
-      bytes && (await readRecord(registry, bytes, { topic, headers, isKey: part === "key", form, exact: true }));
+    const read = bytes && (await readRecord(registry, bytes, { topic, headers, isKey: part === "key", form }));
     const text = read ? printJson(read.value) : (properties.get("null.literal") ?? "null");
     return Buffer.from(idSeparator === undefined ? text : `${text}${idSeparator}${read && (read.id ?? read.guid)}`);
   };
@@ -86,17 +85,13 @@ export async function schemaFormatter(
 }
 
 export async function schemaReader(tool: ToolRun, client: ClientOptions, properties: Properties): Promise<LineEncoder> {
-  const { parseExactJson, writerFor } = await import("@moldau/serdes");
+  const { parseJson, writerFor } = await import("@moldau/serdes");
   const registry = await registryFor(tool, client, properties);
   const topic = tool.options.required("topic");
   const form = formOf(properties);
   const encoderOf = async (part: Part) => {
-    const writer = await writerFor(
-      registry,
-      { exact: true, ...(await choiceOf(tool, part, properties)) },
-      { topic, isKey: part === "key" },
-    );
-    return (text: string) => writer.encode(parseExactJson(text), form);
+    const writer = await writerFor(registry, await choiceOf(tool, part, properties), { topic, isKey: part === "key" });
+    return (text: string) => writer.encode(parseJson(text), form);
   };
   const hasKeySchema = isTrue(properties, "parse.key") && !properties.has("key.serializer");
   const key = hasKeySchema ? await encoderOf("key") : plainSerializer(properties.get("key.serializer"));

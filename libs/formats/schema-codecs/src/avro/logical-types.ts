@@ -8,7 +8,6 @@ import { JsonNumber } from "@moldau/schema-language";
 import { bufferOf, narrowed, uuidText } from "../bytes";
 import type { Form } from "../codec";
 import { Mismatch } from "../codec-error";
-import { converted } from "../conversions";
 import { ExactNumber } from "../numbers";
 import { isFields, keysOf, millisecondsOf } from "../objects";
 
@@ -99,10 +98,7 @@ const date: LogicalType = {
   toBase(value) {
     if (types.isDate(value)) {
       if (millisecondsOf(value) % DAY_MS === 0) return value.getTime() / DAY_MS;
-      return converted(
-        Math.floor(value.getTime() / DAY_MS),
-        'a date has no time of day; give midnight UTC, or a string such as "2030-01-31"',
-      );
+      throw new Mismatch('a date has no time of day; give midnight UTC, or a string such as "2030-01-31"');
     }
     return typeof value === "string" ? Number(parseTime(`${value}T00:00:00Z`, 3, "2030-01-31")) / DAY_MS : value;
   },

@@ -8,7 +8,6 @@ import { printJson } from "@moldau/schema-language";
 import { ByteWriter } from "../bytes";
 import type { Form } from "../codec";
 import { Mismatch } from "../codec-error";
-import { mayConvert, withConversions } from "../conversions";
 import { parseJson } from "../exact-json";
 import { Budget, requireDepth } from "../limits";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn } from "../numbers";
@@ -164,10 +163,7 @@ class AvroWriter {
       this.out.zigzag(branches.indexOf(branch));
       this.write(branch, content, depth);
     };
-    // Branches that hold the value exactly are preferred to those that need a lossy conversion, such as rounding to a float.
-    const find = () => branches.filter((branch) => this.mayHold(branch, value));
-    const exact = withConversions(false, find);
-    const fitting = exact.length === 0 && mayConvert() ? find() : exact;
+    const fitting = branches.filter((branch) => this.mayHold(branch, value));
     const named = this.notation === "default" ? undefined : namedBranch(union, value);
     if (named) {
       // An object such as `{ "string": … }` may name a branch, or be the value of a map or a record with that key.

@@ -2,7 +2,6 @@
 import { types } from "node:util";
 import { type JsonValue, ScalarType } from "@bufbuild/protobuf";
 import { Mismatch } from "../codec-error";
-import { mayConvert } from "../conversions";
 import { asDouble, asFloat, INT32, INT64, integerIn, isNumeric, nonFiniteIn, numberIn } from "../numbers";
 import { afterToJson, entriesOf, type Fields, isFields, put, under, unexpected, wellFormed } from "../objects";
 
@@ -45,9 +44,7 @@ export function scalarOf(type: ScalarType, value: unknown): string | boolean | n
     const number = typeof given === "string" ? (nonFiniteIn(given) ?? numberIn(given)) : given;
     const range = integerRanges.get(type);
     if (!range && isNumeric(number)) return type === ScalarType.FLOAT ? asFloat(number) : asDouble(number);
-    // A double beyond 2^53 may have lost digits. It is accepted only if the program allows lossy conversions.
-    const isRounded = Number.isInteger(number) && !Number.isSafeInteger(number);
-    const integer = range && integerIn(isRounded && mayConvert() ? BigInt(number as number) : number, range);
+    const integer = range && integerIn(number, range);
     if (integer !== undefined) return range === INT32 || range === UINT32 ? Number(integer) : BigInt(integer);
   }
   throw unexpected(ScalarType[type].toLowerCase(), value);

@@ -52,6 +52,7 @@ import {
   listTransactions,
 } from "./transactions";
 import { mirror } from "./mirrors";
+import { checkedAdmin } from "./checked-admin";
 import { policies } from "./policies";
 import { createQueue, groupIdOf, setQueuePaused } from "./queues";
 import { tenantAdmin } from "./tenants";
@@ -59,7 +60,7 @@ import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopic
 
 /** Creates an admin client. It connects with the first call; each call retries retriable errors within `timeoutMs`. */
 export const createAdmin: CreateAdmin = (options): Admin =>
-  adminOf(new Cluster({ traceparent: activeTraceparent, ...readOptions(options) }));
+  checkedAdmin(adminOf(new Cluster({ traceparent: activeTraceparent, ...readOptions("createAdmin", options) })));
 
 export function adminOf(cluster: Cluster): Admin {
   return {

@@ -2,6 +2,7 @@
 import { KafkaError } from "@moldau/base";
 import { DEDUPLICATION_KEY, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
 import type { Queue, QueueOptions } from "../api";
+import { checkOptions } from "../check-options";
 import { isClientError, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import { flag, readOption } from "../options";
@@ -124,10 +125,10 @@ export async function setQueuePaused(cluster: Cluster, groupId: string, isPaused
 
 function readQueueOptions(given: QueueOptions): QueueOptions {
   if (typeof given?.name !== "string") throw invalid('createQueue: expected options, as in { name: "emails" }');
+  checkOptions("createQueue", given, { names: ["name", ...Object.keys(rules)] });
   const read = Object.entries(given).map(([key, value]: [string, unknown]) => {
     if (key === "name" || value === undefined) return [key, value];
-    if (Object.hasOwn(rules, key)) return [key, readOption(key, value, rules[key as keyof typeof rules])];
-    throw invalid(`createQueue: ${key} is unknown; the options are name, ${Object.keys(rules).join(", ")}`);
+    return [key, readOption(key, value, rules[key as keyof typeof rules])];
   });
   return Object.fromEntries(read) as QueueOptions;
 }

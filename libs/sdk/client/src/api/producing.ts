@@ -33,7 +33,8 @@ export interface DeliveryListener {
 /** What `createProducer` and `createTransactionalProducer` offer in addition, for programs that send at a high rate. */
 export interface ProducerQueue {
   /**
-   * Works like `send`, but without a promise or a span for the record. It never waits, so stop calling it while `pendingBytes` is high.
+   * Works like `send`, but without a promise or a span for the record, which may have fields of your own. It never waits, so stop
+   * calling it while `pendingBytes` is high.
    * @throws KafkaClientError if the record is invalid, or the producer accepts no records
    */
   enqueue(record: RecordToSend, listener: DeliveryListener): void;

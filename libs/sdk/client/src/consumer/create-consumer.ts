@@ -17,7 +17,7 @@ import type {
 } from "../api";
 import { closedError, isClientError, KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
-import { checkMayCommitAutomatically, readOptions } from "../options";
+import { CONSUMER_OPTIONS, readOptions } from "../options";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { readOffsets, readPartition } from "../read-offsets";
 import { timedOut } from "../retry";
@@ -56,7 +56,8 @@ const LAG_EVERY_MS = 10_000;
 const QUEUED_ERRORS_MAX = 8;
 
 /** Creates a consumer. Only one `poll` may run at a time. */
-export const createConsumer: CreateConsumer = (options): Consumer => new PollingConsumer(readOptions(options));
+export const createConsumer: CreateConsumer = (options): Consumer =>
+  new PollingConsumer(readOptions("createConsumer", options, { names: CONSUMER_OPTIONS }));
 
 class PollingConsumer implements Consumer {
   private readonly cluster: Cluster;
@@ -359,7 +360,6 @@ class PollingConsumer implements Consumer {
       throw new KafkaClientError("another loop or poll is running; use one at a time", KafkaError.INVALID_REQUEST);
     }
     const { groupId } = this.options;
-    if (groupId !== undefined) checkMayCommitAutomatically(this.options);
     looping.add(this);
     this.stopCommitRequests = onCommitRequest(
       () => ({ groupId, memberId: this.membership?.memberId }),

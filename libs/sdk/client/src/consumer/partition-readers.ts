@@ -17,9 +17,21 @@ import { type AssignedPartition, assignedPartition, rewind } from "./assigned-pa
 import { PARTITION_BYTES_MAX, takeFrom } from "./fair-share";
 import { Fetcher, fetcherOptionsOf, unreadable } from "./fetcher";
 
+const OPTIONS = [
+  "onReadable",
+  "groupId",
+  "isInspection",
+  "rack",
+  "isolation",
+  "maxWaitMs",
+  "fetchBytesMax",
+  "decompressedBytesMax",
+  "onTruncated",
+];
+
 /** Creates readers of single partitions. They connect when the first one is opened. */
 export function createPartitionReaders(options: PartitionReadersOptions): PartitionReaders {
-  return new SharedFetcher(readOptions(options));
+  return new SharedFetcher(readOptions("createPartitionReaders", options, { names: OPTIONS }));
 }
 
 export class SharedFetcher implements BatchReaders {

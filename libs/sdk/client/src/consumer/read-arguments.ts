@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import type { Consumer, EachOptions } from "../api";
+import { checkOptions } from "../check-options";
 import { KafkaClientError } from "../client-error";
 import { readPartition, wholeNumberOf } from "../read-offsets";
 import type { TopicPartition } from "../topic-partition";
@@ -21,6 +22,7 @@ export function readSubscription(given: Parameters<Consumer["subscribe"]>[0]): G
   }
   if (typeof any === "string") return { topics: [nameOf(any)] };
   if (Array.isArray(any)) return { topics: any.map(nameOf) };
+  checkOptions("subscribe", any, { names: ["pattern", "topics"], accepted: ["topic", "fromBeginning"] });
   const { pattern, topics, topic } = (any ?? {}) as { pattern?: unknown; topics?: unknown; topic?: unknown };
   if (typeof pattern === "string") return { topics: [], pattern };
   if (Array.isArray(topics)) return { topics: topics.map(nameOf) };
@@ -92,10 +94,15 @@ export const COMMIT_EVERY_MS = 5_000;
 /** Validates the arguments of `each`, and applies the defaults. @throws KafkaClientError */
 export function readEachOptions(
   handle: unknown,
-  { concurrency = 1, orderBy = "partition", commitEveryMs = COMMIT_EVERY_MS }: EachOptions,
+  options: EachOptions,
 ): Required<Pick<EachOptions, "concurrency" | "orderBy" | "commitEveryMs">> {
   if (typeof handle !== "function")
     throw refusal(`each: expected a function that handles a record, not ${typeof handle}`);
+  checkOptions("each", options, {
+    names: ["concurrency", "orderBy", "commitEveryMs", "signal", "onFailure"],
+    remedies: { partitionsConsumedConcurrently: "use concurrency", autoCommit: "use poll and commit" },
+  });
+  const { concurrency = 1, orderBy = "partition", commitEveryMs = COMMIT_EVERY_MS } = options;
   // A numeric string is accepted, because the value may come from an environment variable.
   const count = Number(concurrency);
   if (!Number.isInteger(count) || count < 1) {

@@ -1,5 +1,6 @@
 import { fieldsOf } from "@moldau/base";
 import type { EachOptions, Header, IncomingRecord, RecordSink } from "../api";
+import { checkOptions } from "../check-options";
 
 /** The headers that are added to a dead letter. They identify the record's original location, not a retry topic. */
 export const DeadLetterHeader = {
@@ -21,7 +22,9 @@ export interface DeadLetterOptions {
  * headers that give its origin and the error. The loop then continues with the next record.
  */
 export function deadLetters(options: DeadLetterOptions): NonNullable<EachOptions["onFailure"]> {
-  const { producer, topic } = fieldsOf(options, ["producer", "topic"]);
+  const names = ["producer", "topic"];
+  checkOptions("deadLetters", options, { names });
+  const { producer, topic } = fieldsOf(options, names);
   return async (record, error) => {
     const target = typeof topic === "function" ? topic(record) : (topic ?? `${record.topic}.dead-letters`);
     const { key, value, timestampMs } = record;

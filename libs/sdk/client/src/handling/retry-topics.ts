@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import type { EachOptions, Handler, IncomingRecord, PatientHandler, RecordSink } from "../api";
+import { checkOptions } from "../check-options";
 import { DeadLetterHeader, deadLetters, OriginHeader, originOf, textIn, withHeaders } from "./dead-letters";
 
 const ATTEMPT = "retry.attempt";
@@ -35,7 +36,9 @@ export interface RetryTopics {
  * Retries failed records later, without blocking the records after them. Each delay has a separate topic in which all
  * records wait equally long, so the first record is always due first.
  */
-export function retryTopics({ producer, topic, delaysMs, deadLetterTopic }: RetryTopicsOptions): RetryTopics {
+export function retryTopics(options: RetryTopicsOptions): RetryTopics {
+  checkOptions("retryTopics", options, { names: ["producer", "topic", "delaysMs", "deadLetterTopic"] });
+  const { producer, topic, delaysMs, deadLetterTopic } = options;
   const topics = delaysMs.map((_, i) => `${topic}.retry-${i + 1}`);
   const toDeadLetters = deadLetters({ producer, topic: deadLetterTopic ?? `${topic}.dead-letters` });
   return {

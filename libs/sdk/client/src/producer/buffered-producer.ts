@@ -28,7 +28,7 @@ import { Outstanding } from "./outstanding";
 import { isPlain, type PackedLedger, PackedRecords, partitionOfPlainKey, type PlainRecord } from "./packed-records";
 import { mayShareBatch } from "./pending-record";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
-import { type ReadRecord, readRecord, severalOf } from "./read-record";
+import { checkFields, type ReadRecord, readRecord, severalOf } from "./read-record";
 import { Sender, type SenderTransaction } from "./sender";
 import { StickyPartition } from "./sticky-partition";
 
@@ -165,6 +165,7 @@ export class BufferedProducer implements Producer, ProducerQueue {
   private sendOne(record: RecordToSend): Promise<RecordPlace> {
     if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
+      if (typeof record === "object") checkFields(record);
       const read = readRecord(record, this.memory);
       const span = SendSpan.open(read.topic, read.draft.headers);
       if (span?.traceparent !== undefined) read.draft.headers = withTrace(read.draft.headers, span.traceparent);

@@ -1,9 +1,8 @@
-import { entriesOf, fieldsOf, KafkaError } from "@moldau/base";
+import { entriesOf, fieldsOf, KafkaError, unknownOptionProblem } from "@moldau/base";
 import { JOB_DELAY_HEADER } from "@moldau/extensions";
 import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
-import { warnOnce } from "../warn-once";
 import { type BatchMemory, isRecycled } from "./batch-memory";
 import { headersOf, type JobIdentity, readJobIdentity } from "./job-id";
 
@@ -18,7 +17,24 @@ export interface ReadRecord {
   readonly job?: JobIdentity | undefined;
 }
 
-export const JOB_ID_REMEDY = "set it in the records that a producer sends";
+const FIELDS = {
+  names: ["topic", "partition", "key", "value", "headers", "timestampMs", "delayMs", "jobId", "deduplicationMs"],
+  // Other clients have `timestamp`. The rest belongs to a consumed record, which a program may forward.
+  accepted: ["timestamp", "offset", "timestampType", "leaderEpoch", "deliveryCount"],
+  remedies: {
+    DelaySeconds: "use delayMs",
+    MessageGroupId: "use key",
+    MessageDeduplicationId: "use jobId",
+    data: "use value",
+    attempts: "set it in createQueue",
+    backoff: "set it in createQueue",
+    repeat: "use startSchedule",
+    acks: "set it in createProducer",
+    compression: "set it in createProducer",
+  },
+};
+const KNOWN_FIELDS = new Set([...FIELDS.names, ...FIELDS.accepted]);
+const COPIED_FIELDS = [...FIELDS.names, "timestamp", "messages"];
 
 type Headers = NonNullable<RecordDraft["headers"]>;
 
@@ -33,12 +49,10 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
   const given = record as unknown;
   if (typeof given !== "object" || given === null)
     throw invalidRecord("a record must be an object with topic and value", given);
-  const { topic, partition, key, value, headers, timestampMs, delayMs } = record;
+  const { topic, partition, key, value, headers, delayMs } = record;
   if (typeof topic !== "string" || topic === "")
     throw invalidRecord("topic: a record needs the name of its topic", topic);
-  const { delay, DelaySeconds } = given as { delay?: unknown; DelaySeconds?: unknown };
   const job = readJobIdentity(record);
-  if ((delay ?? DelaySeconds) !== undefined) warnOnce("delay and DelaySeconds of a record have no effect; set delayMs");
   const read = {
     topic,
     job,
@@ -47,11 +61,19 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
       key: key === undefined || key === null ? null : bytesOf(key, "key"),
       value: value === null ? null : bytesOf(value, "value", memory),
       headers: headers === undefined ? undefined : readHeaders(headers),
-      timestamp: timestampMs === undefined ? readOtherTimestamp(record) : readTimestamp(timestampMs),
+      timestamp: readTimestamp(record),
     },
   };
   if (job !== undefined) read.draft.headers = [...(read.draft.headers ?? []), ...headersOf(job)];
   return delayMs === undefined || delayMs === 0 ? read : withDelay(read, delayMs);
+}
+
+/** Rejects an unknown field. `enqueue` omits this check, because its callers keep their own state in a record. */
+export function checkFields(record: object): void {
+  for (const name in record) {
+    const problem = KNOWN_FIELDS.has(name) ? undefined : unknownOptionProblem(record, FIELDS);
+    if (problem !== undefined) throw invalidRecord(problem, null);
+  }
 }
 
 function withDelay(read: ReadRecord, given: unknown): ReadRecord {
@@ -68,26 +90,15 @@ function withDelay(read: ReadRecord, given: unknown): ReadRecord {
  */
 export function severalOf(given: RecordToSend | readonly RecordToSend[]): readonly RecordToSend[] | undefined {
   if (Array.isArray(given)) return given as readonly RecordToSend[];
-  const { topic, value, messages } = (given ?? {}) as { topic: string; value?: unknown; messages?: unknown };
-  // Beside a value, `messages` is a field of the program's own.
-  if (!Array.isArray(messages) || value !== undefined) return undefined;
-  return messages.map((message: RecordToSend) => ({ ...plainRecord(message), topic: topic ?? message?.topic }));
+  if (!Array.isArray((given as { messages?: unknown } | null)?.messages)) return undefined;
+  const { messages, ...common } = plainRecord(given) as Partial<RecordToSend> & { messages: RecordToSend[] };
+  // The other fields, such as `topic`, apply to each message, and are checked with it.
+  return messages.map((message) => ({ ...common, ...plainRecord(message), topic: common.topic ?? message?.topic }));
 }
 
 /** A copy that can be spread, also of an instance of a class. */
 export function plainRecord<R extends object>(record: R): R {
-  return fieldsOf(record ?? {}, [
-    "topic",
-    "partition",
-    "key",
-    "value",
-    "headers",
-    "timestampMs",
-    "timestamp",
-    "delayMs",
-    "jobId",
-    "deduplicationMs",
-  ]);
+  return fieldsOf(record ?? {}, COPIED_FIELDS);
 }
 
 function readPartition(given: unknown): number | undefined {
@@ -97,30 +108,13 @@ function readPartition(given: unknown): number | undefined {
   return number;
 }
 
-/**
- * Reads a record's time from `timestamp`, which is the field's name in other clients. If that field holds no time, the
- * current time is used.
- */
-function readOtherTimestamp(record: object): number {
-  const { timestamp } = record as { timestamp?: unknown };
-  if (timestamp === undefined || timestamp === null) return Date.now();
-  const ms = millisecondsOf(timestamp);
-  if (ms !== undefined) return ms;
-  warnOnce(
-    "timestamp: this field of a record is not a time in milliseconds, so the current time is sent; set timestampMs",
-  );
-  return Date.now();
-}
-
-function readTimestamp(given: unknown): number {
-  const ms = millisecondsOf(given);
-  if (ms !== undefined) return ms;
-  throw invalidRecord("timestampMs: not a time in milliseconds; a Date that could not be read gives NaN", given);
-}
-
-function millisecondsOf(given: unknown): number | undefined {
+function readTimestamp(record: RecordToSend & { timestamp?: unknown }): number {
+  const { timestampMs } = record;
+  const given: unknown = timestampMs === undefined ? (record.timestamp ?? Date.now()) : timestampMs;
   const ms = Math.trunc(given instanceof Date ? given.getTime() : numberOf(given));
-  return Number.isSafeInteger(ms) ? ms : undefined;
+  if (Number.isSafeInteger(ms)) return ms;
+  const name = timestampMs === undefined ? "timestamp" : "timestampMs";
+  throw invalidRecord(`${name}: not a time in milliseconds; a Date that could not be read gives NaN`, given);
 }
 
 /** Digits may be in a string, as kafkajs has them. */

@@ -1,5 +1,7 @@
 // Reads what plain JavaScript may pass for a schedule.
-import type { Queue, QueueScheduleOptions, ScheduleOptions } from "../api";
+import type { OptionNames } from "@moldau/base";
+import type { ClientOptions, Queue, QueueScheduleOptions, ScheduleOptions } from "../api";
+import { CONSUMER_OPTIONS, PRODUCER_OPTIONS } from "../options";
 import { readRecord } from "../producer/read-record";
 import { invalid } from "../share/read-share-options";
 import { warnOnce } from "../warn-once";
@@ -9,8 +11,10 @@ import type { Declaration } from "./stored-schedule";
 
 export type AnyScheduleOptions = ScheduleOptions | QueueScheduleOptions;
 
-/** Options of BullMQ's job schedulers, and of a record. They decide when jobs run, so the program must learn that they are ignored. */
+/** Remedies for the options of BullMQ's job schedulers, and of a record. */
 const FOREIGN_OPTIONS = {
+  tz: "use timeZone",
+  pattern: "use cron",
   every: "use cron",
   startDate: "start the schedule at that time",
   endDate: "close the schedule at that time",
@@ -20,6 +24,29 @@ const FOREIGN_OPTIONS = {
   data: "use value",
   delayMs: "use cron",
   partition: "use key",
+};
+
+const OPTIONS: Record<Exclude<keyof ScheduleOptions, keyof ClientOptions> | "queue", 1> = {
+  topic: 1,
+  queue: 1,
+  name: 1,
+  cron: 1,
+  dialect: 1,
+  timeZone: 1,
+  missed: 1,
+  clock: 1,
+  key: 1,
+  value: 1,
+  headers: 1,
+  onWarning: 1,
+  signal: 1,
+};
+
+/** A queue, which may be spread into the options, has `groupId` and `topics`. */
+export const SCHEDULE_OPTIONS: OptionNames = {
+  names: Object.keys(OPTIONS),
+  accepted: ["topics", ...PRODUCER_OPTIONS, ...CONSUMER_OPTIONS],
+  remedies: FOREIGN_OPTIONS,
 };
 
 /**
@@ -42,11 +69,6 @@ export function readDeclaration(options: AnyScheduleOptions, topic: string | und
   const { name, cron, timeZone = "UTC", missed = "latest", clock = "auto", key, value = null, headers } = options ?? {};
   if (![topic, name, cron].every((text) => typeof text === "string" && text !== "")) {
     throw invalid('startSchedule: expected options, as in { topic: "emails", name: "digest", cron: "0 8 * * *" }');
-  }
-  const { tz, timezone } = options as { tz?: unknown; timezone?: unknown };
-  if ((tz ?? timezone) !== undefined) throw invalid(`schedule ${name}: the option for the time zone is timeZone`);
-  for (const [option, remedy] of Object.entries(FOREIGN_OPTIONS)) {
-    if (Reflect.get(options, option) !== undefined) warnOnce(`${option} of a schedule has no effect; ${remedy}`);
   }
   if (!["latest", "all", "none"].includes(missed))
     throw invalid(`schedule ${name}: missed must be "latest", "all" or "none"`);

@@ -40,7 +40,7 @@ export async function runSchedulesNow({
   topic,
   ...options
 }: ClientOptions & { topic: string }): Promise<ScheduledJob[]> {
-  const client = readOptions(options);
+  const client = readOptions("runSchedulesNow", options);
   const cluster = new Cluster(client);
   try {
     const log = await readLog(cluster, topic);

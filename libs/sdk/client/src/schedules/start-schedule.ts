@@ -3,7 +3,7 @@ import { readOptions } from "../options";
 import { warnOnce } from "../warn-once";
 import { dialectAdvice } from "./dialects";
 import type { Instance } from "./local-schedule";
-import { readDeclaration, readTopic } from "./read-schedule-options";
+import { readDeclaration, readTopic, SCHEDULE_OPTIONS } from "./read-schedule-options";
 import { Scheduler } from "./scheduler";
 import type { Declaration } from "./stored-schedule";
 
@@ -16,7 +16,7 @@ export function startSchedule(options: ScheduleOptions): Promise<Schedule>;
 export async function startSchedule(options: ScheduleOptions | QueueScheduleOptions): Promise<Schedule> {
   const topic = readTopic(options)!;
   const declaration = readDeclaration(options, topic);
-  const client = readOptions<ProducerOptions>(options);
+  const client = readOptions<ProducerOptions>("startSchedule", options, SCHEDULE_OPTIONS);
   const { name, cron, dialect, signal, onWarning } = options;
   const instance = new RunningInstance({ topic, name, declaration, signal, onWarning });
   const advice = dialect ? undefined : dialectAdvice(cron);

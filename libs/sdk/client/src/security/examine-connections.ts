@@ -21,7 +21,7 @@ const ANSWER_MS = 10_000;
 
 /** Tests each bootstrap address once: the TLS handshake, authentication, and a request that needs no permission. */
 export function examineConnections(options: ClientOptions): Promise<ConnectionReport[]> {
-  const { bootstrap, tls: given, sasl, clientId = "moldau-client" } = readOptions(options);
+  const { bootstrap, tls: given, sasl, clientId = "moldau-client" } = readOptions("examineConnections", options);
   const tls = given ? new TlsConnector(given === true ? {} : given) : undefined;
   return Promise.all(
     bootstrap.map(async (address): Promise<ConnectionReport> => {

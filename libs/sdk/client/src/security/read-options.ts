@@ -1,5 +1,6 @@
 import { entriesOf, fieldsOf } from "@moldau/base";
 import type { SaslOptions, TlsOptions } from "../api";
+import { checkOptions } from "../check-options";
 
 type Fields = Record<string, unknown>;
 
@@ -19,11 +20,19 @@ const tlsNames: Record<keyof TlsOptions, true> = {
   cipherSuites: true,
 };
 
+const tlsRemedies = {
+  pfx: "give the path of the file in cert",
+  minVersion: "use protocols",
+  ciphers: "use cipherSuites",
+  checkServerIdentity: "use serverName or checkServerName",
+};
+
 /** Options of `node:tls` are taken too, where they mean the same; certificates may be Buffers. Undefined if it cannot be understood. */
 export function readTls(given: unknown): boolean | TlsOptions | undefined {
   if (typeof given === "boolean") return given;
   if (given === "true" || given === "false") return given === "true";
   if (!isFields(given)) return undefined;
+  checkOptions("tls", given, { names: Object.keys(tlsNames), accepted: ["servername"], remedies: tlsRemedies });
   const { servername, ...options } = fieldsOf(given, [...Object.keys(tlsNames), "servername"]);
   const read: Fields = { ...options, serverName: options.serverName ?? servername };
   for (const name of ["ca", "cert", "key"]) {

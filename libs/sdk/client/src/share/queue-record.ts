@@ -1,4 +1,5 @@
 import type { WorkloadDeclaration, WorkloadReporter, ClientOptions } from "../api";
+import { clientOptionsOf } from "../options";
 import { createWorkloadReporter } from "../workload-reporter";
 
 interface Queue {
@@ -12,7 +13,10 @@ export function declarationOfQueue({ groupId, topics }: Queue): WorkloadDeclarat
 
 /** Declares that the queue should have a worker, until the reporter is closed cleanly. */
 export function declareQueue(options: ClientOptions & Queue): WorkloadReporter {
-  const reporter = createWorkloadReporter({ client: options, workload: { kind: "queue", name: options.groupId } });
+  const reporter = createWorkloadReporter({
+    client: clientOptionsOf(options),
+    workload: { kind: "queue", name: options.groupId },
+  });
   reporter.declare(declarationOfQueue(options));
   return reporter;
 }

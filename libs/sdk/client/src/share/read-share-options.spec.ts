@@ -27,16 +27,10 @@ it.each([
   [{ visibilityTimeout: 30 }, "share.record.lock.duration.ms"],
   [{ sessionTimeout: 30_000 }, "share.session.timeout.ms"],
   [{ concurency: 5 }, "did you mean concurrency?"],
-  [{ limiter: { max: 1, duration: 1_000 } }, "limiter has no effect"],
-  [{ "moldau.share.order.by.key": true }, "set it with moldau config set group"],
-])("a worker warns that %j has no effect", (options, message) => {
-  const warn = jest.spyOn(process, "emitWarning").mockImplementation(() => undefined);
-  try {
-    createWorker({ ...valid, ...options });
-    expect(warn.mock.calls).toEqual([[expect.stringContaining(message), "MoldauWarning"]]);
-  } finally {
-    warn.mockRestore();
-  }
+  [{ limiter: { max: 1, duration: 1_000 } }, "limiter is not an option; limit the rate in the handler"],
+  [{ "moldau.share.order.by.key": true }, "moldau config set group mailers moldau.share.order.by.key=VALUE"],
+])("a worker rejects %j, and names the remedy", (options, message) => {
+  expect(() => createWorker({ ...valid, ...options })).toThrow(message);
 });
 
 it("a worker takes numbers from the environment, and a single topic", () => {

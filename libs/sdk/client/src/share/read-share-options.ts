@@ -1,12 +1,11 @@
 // Reads the options of share consumers and workers, which may come from plain JavaScript.
-import { fieldsOf, KafkaError, nearestName } from "@moldau/base";
+import { fieldsOf, KafkaError } from "@moldau/base";
 import type { ShareConsumerOptions, ShareMemberOptions, WorkerOptions } from "../api";
 import { KafkaClientError } from "../client-error";
 import { readSubscription } from "../consumer/read-arguments";
-import { callback, flag, readOption, readOptions, type Rule, word } from "../options";
+import { callback, flag, PRODUCER_OPTIONS, readOption, readOptions, type Rule, word } from "../options";
 import { wholeNumberOf } from "../read-offsets";
-import { warnOnce } from "../warn-once";
-import { reportForeignOptions } from "./foreign-options";
+import { foreignOptions } from "./foreign-options";
 
 export function count(min: number): Rule {
   return {
@@ -24,6 +23,8 @@ function objectWith(method: string, expected: string): Rule {
 
 const serde = objectWith("deserialize", "a serde, such as text or json()");
 const offsetResets = word("earliest", "latest");
+/** The options that a share group's member has in common with a consumer. */
+const CONSUMER_OPTIONS = ["groupId", "offsetReset", "rack", "maxWaitMs", "fetchBytesMax", "decompressedBytesMax"];
 const memberRules = { onAcknowledged: callback, onWarning: callback };
 const consumerRules = { ...memberRules, acquireMode: word("record_limit", "batch_optimized"), renewLocks: flag };
 const workerRules = {
@@ -39,14 +40,14 @@ const workerRules = {
 };
 
 export function readShareConsumerOptions(options: ShareConsumerOptions): ShareConsumerOptions {
-  return readMemberOptions(options, consumerRules);
+  return readMemberOptions("createShareConsumer", options, consumerRules);
 }
 
 export function readWorkerOptions<K, V>(options: WorkerOptions<K, V>): WorkerOptions<K, V> {
   if (typeof options !== "object") {
     throw invalid("createWorker: expected options, as in createWorker({ bootstrap, groupId, topics }).run(handler)");
   }
-  const read = readMemberOptions(options, workerRules);
+  const read = readMemberOptions("createWorker", options, workerRules);
   const { topics, topic } = fieldsOf(options as { topics?: unknown; topic?: unknown }, ["topics", "topic"]);
   if ((topics ?? topic) === undefined) throw invalid('topics: name the topics of the jobs, e.g. topics: ["emails"]');
   return { ...read, topics: readShareTopics(topics ?? topic) };
@@ -60,18 +61,22 @@ export function readShareTopics(given: unknown): string[] {
   return [...new Set(topics)];
 }
 
-function readMemberOptions<O extends ShareMemberOptions>(options: O, rules: Readonly<Record<string, Rule>>): O {
+function readMemberOptions<O extends ShareMemberOptions>(
+  call: string,
+  options: O,
+  rules: Readonly<Record<string, Rule>>,
+): O {
   // The general rule also accepts "none", which its error would offer.
-  const { offsetReset } = fieldsOf(options, ["offsetReset"]);
+  const { offsetReset, groupId } = fieldsOf(options, ["offsetReset", "groupId"]);
   if (offsetReset !== undefined) readOption("offsetReset", offsetReset, offsetResets);
-  const read = readOptions(options) as O & Record<string, unknown>;
+  const read = readOptions(call, options, {
+    names: [...CONSUMER_OPTIONS, ...Object.keys(rules)],
+    // A queue, which may be spread into the options, has `topics`.
+    accepted: ["topics", "topic", ...PRODUCER_OPTIONS],
+    remedies: foreignOptions(groupId),
+  }) as O & Record<string, unknown>;
   if (!read.groupId) throw invalid('groupId: name the share group, e.g. groupId: "mailers"');
   if (read.offsetReset !== undefined) readOption("offsetReset", read.offsetReset, offsetResets);
-  reportForeignOptions({ given: options, read }, read.groupId);
-  for (const name of Object.keys(options).filter((each) => !(each in rules))) {
-    const meant = nearestName(name, Object.keys(rules));
-    if (meant !== undefined) warnOnce(`the option ${name} has no effect; did you mean ${meant}?`);
-  }
   const own = Object.entries(fieldsOf(options as Record<string, unknown>, Object.keys(rules)))
     .filter(([, given]) => given !== undefined)
     .map(([name, given]) => [name, readOption(name, given, rules[name])] as const);

@@ -3,7 +3,7 @@ import { isUtf8 } from "node:buffer";
 import type { IncomingRecord, SerdeContext } from "@moldau/client";
 import type { Draft, RecordDraft } from "@moldau/console-api";
 import { compileSchema, readFrame } from "@moldau/schema-codecs";
-import { CodecError, namesSchema, parseExactJson, printJson, type RegistryClient, writerFor } from "@moldau/serdes";
+import { CodecError, namesSchema, parseJson, printJson, type RegistryClient, writerFor } from "@moldau/serdes";
 import { HttpError } from "@moldau/services-kit";
 import { bufferOf, parses } from "./formats";
 
@@ -98,9 +98,9 @@ export async function bytesOf(draft: Draft, { title, registry, topic, isKey }: P
     case "schema": {
       if (registry === undefined) throw invalid("needs a schema registry: set moldau.console.schema.registry.url");
       const { schemaId: id, subject, message } = draft;
-      const writer = await writerFor(registry, { id, subject, message, exact: true }, { topic, isKey });
+      const writer = await writerFor(registry, { id, subject, message }, { topic, isKey });
       try {
-        return writer.encode(parsed(parseExactJson), "json");
+        return writer.encode(parsed(parseJson), "json");
       } catch (error) {
         throw error instanceof CodecError ? invalid(`does not fit its schema: ${error.message}`) : error;
       }

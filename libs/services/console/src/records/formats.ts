@@ -43,7 +43,7 @@ export class Decoder {
     const failure = this.accepted.has(prefix) ? undefined : (this.failed.get(prefix) ?? this.givenUp);
     if (failure !== undefined) return failure;
     try {
-      const { value, id, schemaType } = await readRecord(this.registry, bytes, { exact: true, ...options });
+      const { value, id, schemaType } = await readRecord(this.registry, bytes, options);
       if (this.accepted.size < PREFIXES_MAX) this.accepted.add(prefix);
       return { format: formats[schemaType] ?? "json", text: printJson(value), schemaId: id };
     } catch (error) {

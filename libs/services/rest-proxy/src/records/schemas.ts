@@ -70,8 +70,7 @@ export class Schemas {
     const options = { topic: record.topic, headers: record.headers, isKey: part === "key", form: "avro-json" } as const;
     try {
       return serdes.printJson(
-        (await serdes.readRecord(inTraceOf(request, serdes, registry), record[part]!, { exact: true, ...options }))
-          .value,
+        (await serdes.readRecord(inTraceOf(request, serdes, registry), record[part]!, options)).value,
       );
     } catch (error) {
       throw translated(serdes, error, Code.NOT_CONVERTIBLE);
@@ -93,7 +92,7 @@ export class Schemas {
       ...rest,
     };
     const writer = await serdes
-      .writerFor(inTraceOf(request, serdes, registry), { exact: true, ...choice }, { topic, isKey: part === "key" })
+      .writerFor(inTraceOf(request, serdes, registry), choice, { topic, isKey: part === "key" })
       .catch((error: unknown) => {
         throw translated(
           serdes,
@@ -112,7 +111,7 @@ export class Schemas {
     }
     const encode: Encode = (json) => {
       try {
-        return writer.encode(serdes.parseExactJson(json), "avro-json");
+        return writer.encode(serdes.parseJson(json), "avro-json");
       } catch (error) {
         throw error instanceof SyntaxError ? new HttpError(400, error.message) : translated(serdes, error, 400);
       }

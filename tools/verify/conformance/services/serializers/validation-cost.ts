@@ -16,9 +16,8 @@ export async function validationCost(stage: Stage): Promise<Result[]> {
   if (!existsSync("/proc/self/stat")) return skipped("all", "it needs Linux");
   const cluster = await stage.up(["--no-registry", "--no-rest"]);
   const [bootstrap, pid] = [cluster.bootstrap.join(), cluster.program.child.pid!];
-  const registry = createRegistryClient(
-    await stage.moldau(["registry", "--bootstrap", bootstrap, "--listen", "127.0.0.1:0"]),
-  );
+  const { url } = await stage.moldau(["registry", "--bootstrap", bootstrap, "--listen", "127.0.0.1:0"]);
+  const registry = createRegistryClient({ url });
   const client = { bootstrap: [bootstrap] };
   const [admin, producer] = [createAdmin(client), createProducer({ ...client, lingerMs: 0 })];
   const examples = await orders(registry);

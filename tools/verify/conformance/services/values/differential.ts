@@ -6,7 +6,7 @@ import { inspect, types } from "node:util";
 import {
   createRegistryClient,
   ExactNumber,
-  parseExactJson,
+  parseJson,
   printJson,
   readRecord,
   type RegistryClient,
@@ -105,7 +105,7 @@ class Comparison {
       const schema = sharesSchema ? undefined : { schemaType: this.format, schema: trial.schema };
       const writer = await writerFor(
         this.registry,
-        { schema, message: trial.message, exact: true },
+        { schema, message: trial.message },
         { topic: trial.topic, isKey: false },
       );
       ours.push([]);
@@ -146,7 +146,7 @@ class Comparison {
     if (theirs.error) throw new Error(`only Python rejects it: ${theirs.error}`);
     const context = { topic, isKey: false };
     const expectValue = async (what: string, record: Uint8Array) => {
-      const { value } = await readRecord(this.registry, record, { ...context, exact: true });
+      const { value } = await readRecord(this.registry, record, context);
       if (shown(value) !== shown(sample.value)) throw new Error(`${what} is read as ${shown(value)}`);
     };
     const record = Buffer.from(theirs.bytes!, "base64");
@@ -154,8 +154,8 @@ class Comparison {
     await expectValue("our record", bytes);
     // The CLI, the REST proxy and the console pass values as JSON text.
     for (const form of this.format === "AVRO" ? (["json", "avro-json"] as const) : (["json"] as const)) {
-      const text = printJson((await readRecord(this.registry, record, { ...context, form, exact: true })).value);
-      await expectValue(`the ${form} ${text}`, writer.encode(parseExactJson(text), form));
+      const text = printJson((await readRecord(this.registry, record, { ...context, form })).value);
+      await expectValue(`the ${form} ${text}`, writer.encode(parseJson(text), form));
     }
     return bytes;
   }
