@@ -20,6 +20,10 @@ export const suites = {
   },
   "Does it survive faults and bad input?": {
     simulate: program("verify/simulation/run.ts", "whole clusters in virtual time, with faults by seed"),
+    "client-model": program(
+      "verify/client-model/main.ts",
+      "consumer groups under kills and retention, against a model",
+    ),
     "simulate-scale": program("verify/simulation/scale.ts", "messages and disk operations of 100 brokers"),
     schedules: program(
       "verify/schedules/run.ts",
