@@ -15,7 +15,6 @@ const streams = new KafkaStreams(builder.build(), {
   applicationId: "word-count",
   bootstrap: (process.env.BOOTSTRAP ?? "127.0.0.1:9092").split(","),
   stateDir: process.env.STATE_DIR,
-  processingGuarantee: "exactly_once_v2",
   onStateChange: (state) => console.log(state),
 });
 

@@ -24,7 +24,6 @@ async function main(): Promise<void> {
     applicationId: "shop",
     bootstrap,
     stateDir: process.env.STATE_DIR,
-    processingGuarantee: "exactly_once_v2",
     standbyReplicas: 1,
     deadLetterTopic: DEAD_LETTER_TOPIC,
     onStateChange: (state) => console.log(state),

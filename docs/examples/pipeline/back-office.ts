@@ -65,8 +65,6 @@ export async function analytics({ client, registry }: Platform, signal: AbortSig
   const streams = new KafkaStreams(builder.build(), {
     ...client,
     applicationId: "analytics",
-    waitsDuringOutages: true,
-    processingGuarantee: "exactly_once_v2",
   });
   signal.addEventListener("abort", () => void streams.close());
   await Promise.all([streams.start(), streams.stopped]);

@@ -46,7 +46,7 @@ it("each problem has a scenario in which it appears, and its remedy ends it", ()
 it("some code raises each problem", () => {
   const quoted = new Set(sources.flatMap(({ text }) => text.match(/(?<=")[\w-]+(?=")/g) ?? []));
   // The declarations of the Streams warnings name these.
-  const indirect = ["lost-input", "lost-state", "misplaced-keys", "unmerged-input"];
+  const indirect = ["lost-input", "lost-state", "late-records", "unmerged-input"];
   expect(ids.filter((id) => !quoted.has(id))).toEqual(indirect);
 });
 

@@ -222,7 +222,7 @@ const INCIDENTS: Record<IncidentId, object> = {
   changed_key: query,
   "lost-input": application,
   "lost-state": application,
-  "misplaced-keys": application,
+  "late-records": application,
   "unmerged-input": application,
   "lost-jobs": { subject: "jobs" },
   "restored-topic": { subject: "orders", connectorName: "sink", names: ["orders"] },

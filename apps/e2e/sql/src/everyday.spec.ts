@@ -327,8 +327,10 @@ describe("the watermark of a push query", () => {
     expect(warning).toContain("in the future");
   });
 
-  it("follows a last row that is far in the future", async () => {
-    expect((await errorCounts("closing", errorsAt(0, 0, 630), 1)).rows).toEqual([[2]]);
+  it("follows a last row that is far in the future with Java's stream time", async () => {
+    expect((await errorCounts("closing", errorsAt(0, 0, 630), 1, { "moldau.stream.time": "java" })).rows).toEqual([
+      [2],
+    ]);
   });
 
   it("follows the clock on idle input, if that is requested", async () => {

@@ -1,3 +1,4 @@
+import { openIncidents } from "@moldau/e2e-support";
 import { TimeWindows } from "@moldau/streams";
 import { eventually, Fixture, text, topologyOf } from "./testing/fixture";
 
@@ -9,7 +10,7 @@ test("after a repartition, a wrong clock closes no window, and a late record goe
     builder
       .stream("timed.in", { ...text, timestamp: ({ value }) => Number(value) })
       .groupBy(() => "all", text)
-      .windowedBy(TimeWindows.of({ sizeMs: 100 }), { emit: "onWindowClose" })
+      .windowedBy(TimeWindows.of({ sizeMs: 100, graceMs: 0 }), { emit: "onWindowClose" })
       .count({ name: "counts" })
       .toStream()
       .map(({ window }, count) => [String(window.startMs), String(count)])
@@ -25,4 +26,5 @@ test("after a repartition, a wrong clock closes no window, and a late record goe
   await eventually(await fixture.table("timed.late"), { all: "50" });
   expect(streams.status().droppedLate).toBe(1);
   expect(fixture.warningCodes()).toEqual(expect.arrayContaining(["FUTURE_TIMESTAMP", "LATE_RECORD"]));
+  expect(await openIncidents(fixture.admin, "timed")()).toEqual([]);
 });

@@ -27,17 +27,16 @@ test("an outage of a serde and a call that fails twice cause no dead letter", as
 });
 
 test.each([
-  { app: "stops", options: {}, outcome: { state: "ERROR", processed: 0 } },
-  { app: "skips", options: { onFailure: () => "continue" as const }, outcome: { failed: 1, processed: 1 } },
-  { app: "waits", options: { waitsDuringOutages: true }, outcome: { failed: 0, processed: 2 } },
-])("an application with $options $app during an outage", async ({ app, options, outcome }) => {
+  { app: "waits", options: {} },
+  { app: "continues", options: { onFailure: () => "continue" as const } },
+])("an application with $options skips no record during an outage", async ({ app, options }) => {
   await fixture.createTopics(1, `${app}.in`);
   const outage = Object.assign(new Error("unavailable"), { retriable: true });
   const value = { ...text.value, deserialize: jest.fn().mockRejectedValueOnce(outage).mockResolvedValue("read") };
   const topology = topologyOf((builder) => builder.stream(`${app}.in`, { value }).foreach(() => {}));
-  const streams = await fixture.start(app, topology, { ...options, onError() {} });
+  const streams = await fixture.start(app, topology, options);
   await fixture.send(`${app}.in`, "a", "b");
-  await eventually(() => streams.status(), expect.objectContaining(outcome));
+  await eventually(() => streams.status(), expect.objectContaining({ failed: 0, processed: 2 }));
 });
 
 test("a result waits in order while a synchronous serializer has an outage", async () => {
@@ -50,7 +49,7 @@ test("a result waits in order while a synchronous serializer has an outage", asy
   const topology = topologyOf((builder) =>
     builder.stream("sync.in", text).to("sync.out", { value: { ...text.value, serialize } }),
   );
-  const streams = await fixture.start("sync", topology, { waitsDuringOutages: true });
+  const streams = await fixture.start("sync", topology);
   await fixture.send("sync.in", "a", "b");
   await eventually(() => streams.outage?.message, "unavailable");
   isDown = false;
@@ -59,10 +58,10 @@ test("a result waits in order while a synchronous serializer has an outage", asy
   expect(streams.outage).toBeUndefined();
 });
 
-test("a last record that is ahead of the clock closes windows, unless the application waits for the clock", async () => {
+test("a last record that is ahead of the clock closes windows only without a limit for the future", async () => {
   await fixture.createTopics(1, "ahead.in");
-  const closed: boolean[] = [];
-  for (const waitsForClock of [true, false]) {
+  const closed: string[] = [];
+  for (const [app, options] of Object.entries({ "ahead-default": {}, "ahead-unlimited": { futureMsMax: Infinity } })) {
     const topology = topologyOf((builder) =>
       builder
         .stream("ahead.in", text)
@@ -70,72 +69,84 @@ test("a last record that is ahead of the clock closes windows, unless the applic
         .windowedBy(TimeWindows.of({ sizeMs: 1000, graceMs: 200_000 }), { emit: "onWindowClose" })
         .count({ name: "counts" })
         .toStream()
-        .foreach(() => void closed.push(waitsForClock)),
+        .foreach(() => void closed.push(app)),
     );
-    await fixture.start(`ahead-${waitsForClock}`, topology, waitsForClock ? { waitsForClock } : {});
+    await fixture.start(app, topology, options);
   }
   await fixture.producer.send(
     [0, 240_000].map((aheadMs) => ({ topic: "ahead.in", key: "k", value: "", timestampMs: Date.now() + aheadMs })),
   );
-  await eventually(() => [closed, fixture.warningCodes()], [[false], ["FUTURE_TIMESTAMP"]]);
+  await eventually(() => [closed, fixture.warningCodes()], [["ahead-unlimited"], ["FUTURE_TIMESTAMP"]]);
+});
+
+test("a table of another partitioner stops its join at each start, until it is repartitioned", async () => {
+  await fixture.createTopics(2, "placed.users", "placed.in", "placed.out");
+  const partition = 1 - (await fixture.producer.send({ topic: "placed.out", key: "ada", value: "none" })).partition;
+  await fixture.producer.send({ topic: "placed.users", partition, key: "ada", value: "Ada" });
+  const joining = (repartition: boolean) =>
+    topologyOf((builder) => {
+      const users = builder.table("placed.users", { name: "users", repartition, ...text });
+      builder
+        .stream("placed.in", text)
+        .leftJoin(users, (_visit, found) => found ?? "unknown")
+        .to("placed.out", text);
+    });
+  // The table is committed before there is evidence, so no later start receives its record.
+  const first = await fixture.start("placed", joining(false));
+  await fixture.processed("placed", "placed.users");
+  await first.close();
+  await fixture.producer.send({ topic: "placed.in", key: "ada", value: "visit" });
+  for (const instance of ["a", "b"]) {
+    const streams = fixture.create("placed", joining(false), { instance });
+    await expect(Promise.all([streams.start(), streams.stopped])).rejects.toThrow(
+      /same key.* Repartition placed.users:/,
+    );
+  }
+  await fixture.reset("placed", "placed.in,placed.users");
+  await fixture.start("placed", joining(true));
+  const records = await fixture.follow("placed.out");
+  await eventually(async () => (await records()).map(({ value }) => String(value)), ["none", "Ada"]);
 });
 
 test.each([
-  { repartition: false, name: "unknown", warnings: ["MISPLACED_KEYS"] },
-  { repartition: true, name: "Ada", warnings: [] },
-])("a table of another partitioner, with repartition: $repartition", async ({ repartition, name, warnings }) => {
-  const app = `placed-${repartition}`;
-  await fixture.createTopics(2, `${app}.users`, `${app}.in`, `${app}.out`);
-  const partition = 1 - (await fixture.producer.send({ topic: `${app}.out`, key: "ada", value: "" })).partition;
-  await fixture.producer.send({ topic: `${app}.users`, partition, key: "ada", value: "Ada" });
-  await fixture.send(`${app}.in`, "ada");
-  const topology = topologyOf((builder) => {
-    const users = builder.table(`${app}.users`, { name: "users", repartition, ...text });
-    builder
-      .stream(`${app}.in`, text)
-      .selectKey((_key, user) => user)
-      .leftJoin(users, (_user, found) => found ?? "unknown", { name: "lookup", ...text })
-      .to(`${app}.out`, text);
-  });
-  await fixture.start(app, topology);
-  await eventually(await fixture.table(`${app}.out`), { ada: name });
-  expect(fixture.warningCodes()).toEqual(warnings);
-});
-
-test.each([
-  { partitions: 2, incidents: [] },
-  { partitions: 257, incidents: ["unmerged-input"] },
+  { partitions: 2, incidents: ["late-records"] },
+  { partitions: 257, incidents: ["late-records", "unmerged-input"] },
 ])("a late record after $partitions upstream tasks opens $incidents", async ({ partitions, incidents }) => {
   const app = `writers-${partitions}`;
   await fixture.createTopics(partitions, `${app}.in`);
-  const counts = (windows: { graceMs?: number } = {}) =>
+  const counts = (graceMs: number) =>
     topologyOf((builder) =>
       builder
         .stream(`${app}.in`, text)
         .repartition({ name: "all", partitions: 1 })
         .groupByKey()
-        .windowedBy(TimeWindows.of({ sizeMs: 1000, ...windows }))
+        .windowedBy(TimeWindows.of({ sizeMs: 1000, graceMs }))
         .count({ name: "counts" }),
     );
   const send = (ageMs: number) =>
     fixture.producer.send({ topic: `${app}.in`, key: "k", value: "", timestampMs: Date.now() - ageMs });
   await send(0);
-  const streams = await fixture.start(app, counts());
+  const streams = await fixture.start(app, counts(0));
   await eventually(async () => {
     await send(DAY_MS);
     return streams.status().droppedLate > 0;
   }, true);
   await streams.close();
   const { workloads } = (await fixture.admin.describeWorkloads())!;
-  expect(workloads.find(({ name }) => name === app)!.incidents.map(({ key }) => key)).toEqual(incidents);
-  if (incidents.length === 0) return;
+  expect(
+    workloads
+      .find(({ name }) => name === app)!
+      .incidents.map(({ key }) => key)
+      .sort(),
+  ).toEqual(incidents);
+  if (!incidents.includes("unmerged-input")) return;
   await remedied(
     "UNMERGED_INPUT",
     () => fixture.reported(),
     async () => {
       await remedied("unmerged-input", openIncidents(fixture.admin, app), () => fixture.reset(app, `${app}.in`));
       fixture.warnings.length = 0;
-      const patient = await fixture.start(app, counts({ graceMs: 2 * DAY_MS }));
+      const patient = await fixture.start(app, counts(2 * DAY_MS));
       const total = () => [...patient.store("counts").all()].length;
       await eventually(() => total() > 1, true);
       expect(patient.status().droppedLate).toBe(0);
@@ -149,7 +160,7 @@ test("an idle window stays in its changelog, and an option closes it", async () 
     builder
       .stream("idle.in", text)
       .groupByKey()
-      .windowedBy(TimeWindows.of({ sizeMs: 1000 }), { emit: "onWindowClose" })
+      .windowedBy(TimeWindows.of({ sizeMs: 1000, graceMs: 0 }), { emit: "onWindowClose" })
       .count({ name: "counts" })
       .toStream()
       .map(({ key }, count) => [key, String(count)])

@@ -361,7 +361,9 @@ test("on a secured cluster the documented ACLs suffice, and a missing one stops 
   await allow("group", "secured", "read");
   const sasl = { mechanism: "PLAIN", username: "alice", password: "a" } as const;
   const start = () => fixture.start("secured", wordCount("secured"), { bootstrap: [fixture.securedAddress], sasl });
-  await expect(start()).rejects.toThrow("TRANSACTIONAL_ID_AUTHORIZATION_FAILED");
+  await expect(start()).rejects.toThrow(
+    /TRANSACTIONAL_ID_AUTHORIZATION_FAILED.* needs the permission Write .* prefix secured-/,
+  );
   const options = { bootstrap: [fixture.securedAddress], sasl, processingGuarantee: "at_least_once" } as const;
   const withoutTransactions = await fixture.start("secured", wordCount("secured"), options);
   await fixture.send("secured.lines", "a");

@@ -1,7 +1,7 @@
 // A warning is an event, so each remedy is followed by more work, which must not cause the warning again.
 import { createTransactionalProducer } from "@moldau/client";
 import { openIncidents, quietPeriod, remedied, until } from "@moldau/e2e-support";
-import { type KafkaStreamsOptions, SessionWindows, TimeWindows, type Topology } from "@moldau/streams";
+import { type KafkaStreamsOptions, TimeWindows, type Topology } from "@moldau/streams";
 import { counting, Fixture, text, topologyOf } from "./testing/fixture";
 
 const fixture = new Fixture();
@@ -28,30 +28,17 @@ const windowed = (app: string, windows: Parameters<typeof TimeWindows.of>[0]) =>
 
 test("a misspelled option, a late record and a wrong clock", async () => {
   await fixture.createTopics(1, "timed.in");
-  const misspelled = { sizeMs: 100, gracems: 10_000 };
+  const misspelled = { sizeMs: 100, graceMs: 0, advancems: 100 };
   const corrected = windowed("timed", { sizeMs: 100, graceMs: 10_000 });
   await run("timed", windowed("timed", misspelled), {}, [5_000, 1_000]);
   await remedied("UNKNOWN_OPTION", warnings, () =>
-    remedied("LATE_RECORD", warnings, () => run("timed", corrected, {}, [9_000, 6_000])),
+    remedied("LATE_RECORD", warnings, async () => {
+      await remedied("late-records", incidentsOf("timed"), () => fixture.reset("timed", "timed.in"));
+      await run("timed", corrected, {}, [9_000, 6_000]);
+    }),
   );
   await run("timed", corrected, {}, [2 * Date.now()]);
   await remedied("FUTURE_TIMESTAMP", warnings, () => run("timed", corrected));
-});
-
-test("sessions whose updates and final results are both read", async () => {
-  await fixture.createTopics(1, "visits.in");
-  const visits = (options: { closesSessions?: boolean }) =>
-    topologyOf((builder) => {
-      const counts = builder
-        .stream("visits.in", text)
-        .groupByKey()
-        .windowedBy(SessionWindows.of({ inactivityGapMs: 100 }))
-        .count({ name: "counts" });
-      counts.toStream().foreach(() => {});
-      counts.suppress({ name: "final", untilWindowCloses: true, ...options });
-    });
-  await run("visits", visits({}));
-  await remedied("SHARED_SESSIONS", warnings, () => run("visits", visits({ closesSessions: true })));
 });
 
 test("a listener that throws, and a service that is down", async () => {
@@ -66,7 +53,7 @@ test("a listener that throws, and a service that is down", async () => {
   const value = { ...text.value, deserialize: jest.fn().mockRejectedValueOnce(outage).mockResolvedValue("read") };
   const topology = topologyOf((builder) => builder.stream("retried.in", { value }).foreach(() => {}));
   await fixture.createTopics(1, "retried.in");
-  await run("retried", topology, { waitsDuringOutages: true });
+  await run("retried", topology);
   await remedied("RETRY", warnings, () => run("retried", topology));
 });
 
@@ -102,25 +89,6 @@ test("input and state that were deleted", async () => {
   await remedied("STATE_LOST", warnings, async () => {
     await remedied("lost-state", incidentsOf("unlogged"), () => fixture.reset("unlogged", "unlogged.in"));
     await run("unlogged", unlogged);
-  });
-});
-
-test("a table of another partitioner", async () => {
-  await fixture.createTopics(2, "placed.users");
-  const partition = 1 - (await fixture.producer.send({ topic: "placed.users", key: "k", value: "" })).partition;
-  await fixture.producer.send({ topic: "placed.users", partition, key: "k", value: "Ada" });
-  await fixture.createTopics(1, "placed.in");
-  const joining = (repartition: boolean) =>
-    topologyOf((builder) => {
-      const users = builder.table("placed.users", { name: "users", repartition, ...text });
-      const stream = builder.stream("placed.in", text).selectKey(() => "k");
-      stream.leftJoin(users, (_time, name) => name, { name: "lookup", ...text }).foreach(() => {});
-    });
-  const first = await fixture.start("placed", joining(false));
-  await remedied("MISPLACED_KEYS", warnings, async () => {
-    await first.close();
-    await remedied("misplaced-keys", incidentsOf("placed"), () => fixture.reset("placed", "placed.in,placed.users"));
-    await run("placed", joining(true));
   });
 });
 

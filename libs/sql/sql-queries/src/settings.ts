@@ -18,10 +18,9 @@ export interface QuerySettings {
   readonly cacheBytesMax: number | undefined;
   /** How long a push query with windows or a join of a stream waits for a partition without new records. */
   readonly idleMs: number;
-  /** These four are the options of Streams, for a push query. */
+  /** These three are the options of Streams, for a push query. */
   readonly usesWatermarks: boolean;
   readonly futureMsMax: number | undefined;
-  readonly waitsForClock: boolean;
   readonly closeWindowsAfterIdleMs: number | undefined;
   readonly allowsTableScan: boolean;
   readonly allowsRangeScan: boolean;
@@ -67,7 +66,6 @@ export function querySettingsOf(properties: Properties = {}): QuerySettings {
   return {
     usesWatermarks,
     futureMsMax: futureMs === undefined ? undefined : Number(futureMs),
-    waitsForClock: properties["moldau.wait.for.clock"] === "true",
     closeWindowsAfterIdleMs: Number(properties["moldau.close.windows.after.idle.ms"]) || undefined,
     start,
     cacheBytesMax: cacheBytes === undefined ? undefined : Number(cacheBytes),

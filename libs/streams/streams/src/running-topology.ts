@@ -41,7 +41,7 @@ export class RunningTopology {
     return this.#topology.state;
   }
 
-  /** The error of a serde while this instance waits for the end of its outage; see `waitsDuringOutages`. */
+  /** The error of a serde while this instance waits for the end of its outage. */
   get outage(): Error | undefined {
     return this.#topology.outages.current;
   }

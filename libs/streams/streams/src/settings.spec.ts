@@ -16,10 +16,15 @@ test.each([
 });
 
 test("inherited options take effect", () => {
-  const options = Object.create({ ...valid, processingGuarantee: "exactly_once_v2" }) as typeof valid;
+  const options = Object.create({ ...valid, processingGuarantee: "at_least_once" }) as typeof valid;
   expect(readStreamsOptions(options).runtime).toMatchObject({
     groupId: "app",
-    isExactlyOnce: true,
-    commitIntervalMs: 100,
+    isExactlyOnce: false,
+    commitIntervalMs: 1000,
   });
+});
+
+test("processing is exactly-once by default, also with a long commit interval", () => {
+  const { runtime } = readStreamsOptions({ ...valid, commitIntervalMs: 60_000 });
+  expect(runtime).toMatchObject({ isExactlyOnce: true, transactionTimeoutMs: 120_000 });
 });

@@ -39,6 +39,10 @@ const atLeast = (min: number): Rule => ({
   accepts: (value) => Number.isSafeInteger(value) && (value as number) >= min,
   expected: `an integer of at least ${min}`,
 });
+const orInfinity = (rule: Rule): Rule => ({
+  accepts: (value) => value === Infinity || rule.accepts(value),
+  expected: `${rule.expected}, or Infinity`,
+});
 const oneOf = (...words: string[]): Rule => ({
   accepts: (value) => words.includes(value as string),
   expected: words.map((word) => `"${word}"`).join(" or "),
@@ -87,15 +91,13 @@ const topologyRules = {
   streamTime: oneOf("watermarks", "java"),
   upstreamIdleMs: atLeast(0),
   closeWindowsAfterIdleMs: atLeast(1),
-  futureMsMax: atLeast(0),
+  futureMsMax: orInfinity(atLeast(0)),
   lateRecordTopic: name,
   traceRecord: callback,
   onLateRecord: callback,
   onSkippedRecord: callback,
   deadLetterTopic: name,
-  waitsForClock: flag,
   inLockstep: flag,
-  waitsDuringOutages: flag,
   onFailure: callback,
   onStateChange: callback,
   onError: callback,
@@ -181,7 +183,8 @@ function withDefaults(
   groupId: string,
   options: Omit<StreamsRuntimeOptions, "groupId">,
 ) {
-  const isExactlyOnce = options.processingGuarantee === "exactly_once_v2";
+  const isExactlyOnce = options.processingGuarantee !== "at_least_once";
+  const commitIntervalMs = options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000);
   const { bootstrap, clientId = groupId, timeoutMs, tls, sasl, traceparent, onEvent } = options;
   const client: ClientOptions = { bootstrap, clientId, timeoutMs, tls, sasl, traceparent, onEvent };
   const settings = {
@@ -194,7 +197,7 @@ function withDefaults(
     cuts: options.cuts,
     allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
-    commitIntervalMs: options.commitIntervalMs ?? (isExactlyOnce ? 100 : 1000),
+    commitIntervalMs,
     commitsEarly: options.commitIntervalMs === undefined && !isExactlyOnce,
     cacheBytesMax: options.cacheBytesMax ?? 10 * MIB,
     bufferBytesMax: options.bufferBytesMax ?? 8 * MIB,
@@ -205,7 +208,7 @@ function withDefaults(
     applicationServer: options.applicationServer,
     sessionTimeoutMs: options.sessionTimeoutMs ?? 6000,
     heartbeatIntervalMs: options.heartbeatIntervalMs ?? 500,
-    transactionTimeoutMs: options.transactionTimeoutMs ?? 30_000,
+    transactionTimeoutMs: options.transactionTimeoutMs ?? Math.max(30_000, isExactlyOnce ? 2 * commitIntervalMs : 0),
     compression: options.compression,
     rack: options.rack,
     onWarning: options.onWarning,

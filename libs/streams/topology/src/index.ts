@@ -16,6 +16,7 @@ export {
   reviseResults,
   storeIn,
   updatesOf,
+  withOwnKeyChecks,
 } from "./dsl/planner-steps";
 export { StreamsBuilder } from "./dsl/streams-builder";
 export { Topology } from "./dsl/topology";

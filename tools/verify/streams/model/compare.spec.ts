@@ -1,11 +1,11 @@
 import { expectationOf } from "./batch";
 import { differenceOf, type Written } from "./compare";
-import { drawPlan } from "./plan";
+import { drawPlan, hasNoOption } from "./plan";
 
 const plans = Array.from({ length: 200 }, (_, index) => drawPlan(index + 1));
 
-it("half of the plans have default options, and all have equal timestamps", () => {
-  expect(plans.filter(({ options }) => Object.keys(options).length === 0).length).toBeGreaterThanOrEqual(100);
+it("half of the plans have no option, and all have equal timestamps", () => {
+  expect(plans.filter(hasNoOption).length).toBeGreaterThanOrEqual(100);
   for (const rows of plans.map(({ chunks }) => chunks.flat()))
     expect(new Set(rows.map(({ timeMs }) => timeMs)).size).toBeLessThan(rows.length);
 });

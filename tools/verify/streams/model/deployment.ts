@@ -23,7 +23,7 @@ const BACKLOG_BATCH_ROWS = 40;
 /** Ends a run early. */
 export class Verdict extends Error {
   constructor(
-    /** "reported" is a right outcome: the application has reported a problem after an event that justifies it. */
+    /** "reported" is a right outcome: the application has stopped with an error after an event that justifies it. */
     readonly kind: "reported" | "stopped" | "stuck" | "wrong-result" | "overdue" | "false-warning",
     message: string,
   ) {
@@ -80,6 +80,7 @@ export class Deployment {
     const sources = this.sourceTopics();
     this.isChained = sources.includes(HOP);
     this.inputs = INPUTS.filter((topic) => sources.includes(topic) || (this.isChained && topic === "a"));
+    if (this.mixesPartitioners()) this.justified.final.add("NOT_COPARTITIONED");
   }
 
   async prepare(): Promise<void> {
@@ -140,7 +141,7 @@ export class Deployment {
     const { plan, cluster } = this;
     const name = `instance ${++this.started}`;
     const files = structuredClone(from);
-    const { storage, waitsForClock, upstreamIdleMs, ...shared } = plan.options;
+    const { storage, upstreamIdleMs, ...shared } = plan.options;
     const part = (applicationId: string, topology: Topology, deadLetterTopic?: string) => {
       const onStateChange = (state: StreamsState) => this.log(`${applicationId} of ${name} is ${state}`);
       const onError = ({ message }: Error) => this.log(`${applicationId} of ${name} has stopped: ${message}`);
@@ -149,7 +150,6 @@ export class Deployment {
         topology,
         options: {
           storage,
-          ...(waitsForClock && { waitsForClock }),
           upstreamIdleMs,
           deadLetterTopic,
           onStateChange,
@@ -272,6 +272,15 @@ export class Deployment {
   private inputSerdes(): () => Serde<Value> {
     const registry = createRegistryClient({ url: this.registryUrl });
     return () => schemaSerde<Value>(registry) as Serde<Value>;
+  }
+
+  /** Whether topics of different partitioners are joined. A response of a foreign-key join goes where its row is. */
+  private mixesPartitioners(): boolean {
+    const { copartitionGroups, repartitionTopics } = this.topology().plan(APPLICATION);
+    const isCrc = (topic: string) => this.plan.crcInputs.some((each) => each === topic);
+    const isMurmur2 = (topic: string) =>
+      !isCrc(topic) && !repartitionTopics.some(({ name, hasPartitioner }) => name === topic && hasPartitioner);
+    return copartitionGroups.some((topics) => topics.some(isCrc) && topics.some(isMurmur2));
   }
 
   private sourceTopics(): string[] {

@@ -1,4 +1,4 @@
-// What happens to the application during a run. Only two events justify an error that ends it.
+// What happens to the application during a run. Only two events justify an error that ends it, and none a wrong result.
 import { setTimeout as delay } from "node:timers/promises";
 import type { SeededRandom } from "@moldau/base";
 import { createTransactionalProducer } from "@moldau/client";

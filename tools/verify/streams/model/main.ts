@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { parseArgs } from "node:util";
 import type { Library } from "./library";
-import { drawPlan, drawUpgrade, type Plan } from "./plan";
+import { drawPlan, drawUpgrade, hasNoOption, type Plan } from "./plan";
 import { runPlan } from "./run-plan";
 
 const HELP = `Compares the runtime of moldau/streams with a batch computation, under random events and in virtual time.
@@ -10,6 +10,7 @@ const HELP = `Compares the runtime of moldau/streams with a batch computation, u
   npm run verify -- streams-model                           1,000 seeds
   npm run verify -- streams-model --from 5000 --seeds 50
   npm run verify -- streams-model --upgrade --seeds 50      rolling upgrades from the previous release
+  npm run verify -- streams-model --release --seeds 50      the previous release alone, to see which faults the test finds
   npm run verify -- streams-model --seed 17                 one seed with its log
   npm run verify -- streams-model --seed 17 --shrink        the smallest part of it that still fails`;
 
@@ -53,23 +54,27 @@ async function explain(seed: number, shrinks: boolean): Promise<boolean> {
 
 async function runMany(from: number, count: number): Promise<boolean> {
   const outcomes: Record<string, number> = { equal: 0, failed: 0 };
+  let withoutOptions = 0;
   for (let done = 1; done <= count; done++) {
     const plan = draw(from + done - 1);
     const {
       violations: [violation],
       reported,
     } = await runPlan(plan, undefined, release);
+    if (hasNoOption(plan)) withoutOptions++;
     const outcome = violation ? "failed" : reported ? `reported ${reported}` : "equal";
     outcomes[outcome] = (outcomes[outcome] ?? 0) + 1;
     if (violation) {
       console.log(
-        `npm run verify -- streams-model --seed ${from + done - 1} ${release ? "--upgrade" : "--shrink"}\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
+        `npm run verify -- streams-model --seed ${from + done - 1} --${mode ?? "shrink"}\n  ${violation.invariant}: ${violation.message}\n  ${summaryOf(plan)}`,
       );
     }
     if (done % 25 !== 0 && done < count) continue;
     const { user, system } = process.cpuUsage();
     const totals = Object.entries(outcomes).map(([name, total]) => `${total} ${name}`);
-    console.log(`${done} seeds: ${totals.join(", ")} (${Math.round((user + system) / 1e6)} CPU seconds)`);
+    console.log(
+      `${done} seeds: ${totals.join(", ")}; ${withoutOptions} without an option (${Math.round((user + system) / 1e6)} CPU seconds)`,
+    );
   }
   return outcomes["failed"] === 0;
 }
@@ -77,16 +82,17 @@ async function runMany(from: number, count: number): Promise<boolean> {
 const text = { type: "string" } as const;
 const flag = { type: "boolean" } as const;
 const { values } = parseArgs({
-  options: { from: text, seeds: text, seed: text, shrink: flag, upgrade: flag, help: flag },
+  options: { from: text, seeds: text, seed: text, shrink: flag, upgrade: flag, release: flag, help: flag },
 });
 const { from = "1", seeds = "1000", seed } = values;
 if (values.help || ![from, seeds, seed ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
   console.log(HELP);
   process.exit(values.help ? 0 : 2);
 }
-const release = values.upgrade
+const mode = (["upgrade", "release"] as const).find((name) => values[name]);
+const release = mode
   ? (createRequire(__filename)(`${__dirname}/release/library.cjs`) as { library: Library }).library
   : undefined;
-const draw = release ? drawUpgrade : drawPlan;
+const draw = mode === "upgrade" ? drawUpgrade : drawPlan;
 const run = seed === undefined ? runMany(Number(from), Number(seeds)) : explain(Number(seed), values.shrink === true);
 void run.then((hasPassed) => (process.exitCode = hasPassed ? 0 : 1));

@@ -1,4 +1,5 @@
 // Everything about a run of the model test that follows from its seed: the topology, the input, the options and the events.
+import { crc32 } from "node:zlib";
 import { partitionOfKey, SeededRandom } from "@moldau/base";
 import { WALL_START_MS } from "@moldau/simulation";
 import type { KafkaStreamsOptions } from "@moldau/streams";
@@ -105,13 +106,18 @@ export interface Plan {
   readonly partitions: number;
   readonly instances: number;
   readonly windowMs: number;
+  /** How far the rows are out of order. */
   readonly graceMs: number;
+  /** Whether the windows that need no grace period have none. */
+  readonly omitsGrace: boolean;
   readonly keys: readonly string[];
   /** "live" rows are written one by one at the time that they carry. Those of a "history" are hours old, and come in chunks. */
   readonly traffic: "live" | "history";
   readonly compression: "none" | "snappy" | "lz4";
   /** Whether the producer of stream "a" ignores the keys. */
   readonly isRoundRobin: boolean;
+  /** The inputs whose producer has the partitioner of librdkafka. */
+  readonly crcInputs: readonly Input[];
   readonly pipelines: readonly Pipeline[];
   /** The first is written before the application starts. */
   readonly chunks: readonly (readonly Row[])[];
@@ -198,9 +204,9 @@ function addWrongClock(
 
 function drawOptions(random: SeededRandom): Plan["options"] {
   const sometimes = <T>(...values: T[]): T | undefined => (random.chance(0.3) ? random.pick(values) : undefined);
-  if (random.chance(0.55)) return {};
+  if (random.chance(0.67)) return {};
   return {
-    processingGuarantee: random.chance(0.8) ? "exactly_once_v2" : undefined,
+    processingGuarantee: random.chance(0.6) ? undefined : "at_least_once",
     // Waiting for sessions to expire would otherwise take most of a run.
     sessionTimeoutMs: random.chance(0.8) ? 1500 : undefined,
     cacheBytesMax: sometimes(0, 20_000),
@@ -224,13 +230,30 @@ export function drawPlan(seed: number, profile?: string): Plan {
   throw new Error(`no plan has all of: ${profile}`);
 }
 
-/** A plan whose only events are a rolling upgrade. */
+/** Whether the application gets no option, apart from its addresses and the grace periods that it must have. */
+export function hasNoOption({ options, pipelines }: Plan): boolean {
+  return (
+    Object.keys(options).length === 0 && pipelines.every(({ kind, route }) => kind !== "copy" && route !== "chained")
+  );
+}
+
+/**
+ * A plan whose events are a rolling upgrade and then a kill. The last release must be right with its own defaults too, so wrong
+ * clocks need a stated grace period, and without one only the last chunk is out of order.
+ */
 export function drawUpgrade(seed: number): Plan {
   const plan = drawPlan(seed);
-  return {
-    ...plan,
-    events: Array.from({ length: plan.instances }, (_, at) => ({ kind: "upgrade", chunk: at + 2, seed })),
-  };
+  const upgrades = Array.from(
+    { length: plan.instances },
+    (_, at) => ({ kind: "upgrade", chunk: at + 2, seed }) as const,
+  );
+  const kills = plan.options.processingGuarantee ? [] : [{ kind: "kill", chunk: 5, seed } as const];
+  const upgrade = { ...plan, crcInputs: [], events: [...upgrades, ...kills] };
+  if (!plan.omitsGrace && plan.traffic === "history") return upgrade;
+  const chunks = plan.chunks.map((chunk) => chunk.filter(({ kind }) => kind !== "future"));
+  const inOrder = chunks.flat().toSorted((x, y) => x.timeMs - y.timeMs);
+  const first = chunks.slice(0, -1).map(({ length }) => inOrder.splice(0, length));
+  return { ...upgrade, chunks: [...first, chunks.flat().filter((row) => inOrder.includes(row))] };
 }
 
 function drawAny(seed: number): Plan {
@@ -256,7 +279,7 @@ function drawAny(seed: number): Plan {
   const backlog = rows.splice(0, Math.floor(rows.length * backlogShare));
   // The model cannot predict what later operators make of a repeated result.
   const kinds = [...EVENTS, "kill" as const, "freeze" as const].filter(
-    (kind) => !isComposed || options.processingGuarantee !== undefined || !REPLAYING.includes(kind),
+    (kind) => !isComposed || options.processingGuarantee !== "at_least_once" || !REPLAYING.includes(kind),
   );
   const needsKeys = pipelines.some(
     ({ route, kind }) => route === "direct" || kind === "selfJoin" || kind === "twoLookups",
@@ -275,15 +298,16 @@ function drawAny(seed: number): Plan {
     instances: random.pick([1, 2, 2, 3]),
     windowMs,
     graceMs: disorderMs,
+    omitsGrace: Object.keys(options).length === 0,
     keys,
     pipelines,
     chunks,
     events: events.sort((x, y) => x.chunk - y.chunk),
-    // By default, the last record of a quiet partition is taken to be one that should close its windows.
-    options: isLive && isPlausible ? { ...options, waitsForClock: true } : options,
+    options,
     traffic: isLive ? "live" : "history",
     compression: random.pick(["none", "snappy", "lz4"] as const),
     isRoundRobin: !needsKeys && !hasWrongClock && random.chance(0.4),
+    crcInputs: random.chance(0.15) ? random.pick<readonly Input[]>([INPUTS, ["a"], ["b", "t"], ["u"]]) : [],
   };
   // A fixed idle time makes results due earlier than the pace of the partitions does.
   const hasFixedIdleTime = isLive && Object.keys(options).length > 0 && random.chance(0.7);
@@ -292,5 +316,6 @@ function drawAny(seed: number): Plan {
 
 /** The partition to which a row is written while its topic has the planned number of partitions, or `count` of them. */
 export function partitionOf({ topic, key, id }: Row, plan: Plan, count = plan.partitions): number {
-  return topic === "a" && plan.isRoundRobin ? id % count : partitionOfKey(Buffer.from(key), count);
+  if (topic === "a" && plan.isRoundRobin) return id % count;
+  return plan.crcInputs.includes(topic) ? crc32(key) % count : partitionOfKey(Buffer.from(key), count);
 }

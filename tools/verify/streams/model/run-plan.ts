@@ -6,7 +6,7 @@ import { DEAD_LETTERS, Deployment, Verdict } from "./deployment";
 import { events } from "./events";
 import { idleMsAfterEvents, releaseMsOf } from "./idle";
 import { type Library, library } from "./library";
-import { type Pipeline, type Plan, REPLAYING, type Row } from "./plan";
+import { type Plan, REPLAYING, type Row } from "./plan";
 
 const RUN_MS_MAX = 600_000;
 /** Without an event, a result must exist this long after the record that makes it due, or after the quiet partitions have become idle. */
@@ -27,16 +27,13 @@ const CLUSTER_CONFIG = {
 export interface Outcome {
   /** Empty if the outcome is right. */
   readonly violations: readonly { readonly invariant: string; readonly message: string }[];
-  /** The code of a justified error with which the application has stopped, or of a justified incident. */
+  /** The code of a justified error with which the application has stopped. */
   readonly reported?: string;
 }
 
-async function difference(
-  app: Deployment,
-  written?: readonly Row[],
-  pipelines = app.plan.pipelines,
-): Promise<string | undefined> {
+async function difference(app: Deployment, written?: readonly Row[]): Promise<string | undefined> {
   const { plan, mayRepeat } = app;
+  const { pipelines } = plan;
   const outputs = await Promise.all(pipelines.map(({ name }) => app.read(name)));
   return pipelines
     .map((pipeline, index) => differenceOf(outputs[index]!, pipeline, plan, { mayRepeat, written }))
@@ -84,7 +81,7 @@ async function play(app: Deployment): Promise<void> {
     for (const { kind, seed } of plan.events.filter(({ chunk }) => chunk === index)) {
       const own = new SeededRandom(seed);
       app.log(`event ${kind}`);
-      app.mayRepeat ||= plan.options.processingGuarantee === undefined && REPLAYING.includes(kind);
+      app.mayRepeat ||= plan.options.processingGuarantee === "at_least_once" && REPLAYING.includes(kind);
       await events[kind](app, own, own.pick([...app.instances]));
     }
   }
@@ -101,9 +98,11 @@ async function untilIdle(app: Deployment): Promise<void> {
   while (Date.now() < endMs && (await difference(app)) !== undefined) await delay(1000);
 }
 
-/** Whether the results are right wherever the keys of stream "a" are. The incident about misplaced keys does not excuse them. */
-function ignoresPlacement({ kind, route }: Pipeline): boolean {
-  return kind === "copy" || (route !== "direct" && (kind === "aggregate" || kind === "processor"));
+/** An error excuses the results that are missing, but no wrong one. The other instances have time to write some. */
+async function checkAfterError(app: Deployment): Promise<void> {
+  await delay(DEADLINE_MS);
+  const found = await difference(app, []);
+  if (found !== undefined) throw new Verdict("wrong-result", `after the error, ${found}`);
 }
 
 async function check(app: Deployment): Promise<void> {
@@ -112,11 +111,6 @@ async function check(app: Deployment): Promise<void> {
   await delay(Math.max(...[...instances].map(({ owner }) => owner.pausedUntilMs)) - performance.now());
   await app.drained();
   await untilIdle(app);
-  // An application that starts after its input was extended cannot stop in time. It opens an incident, whose remedy is a reset.
-  if (app.spread > plan.partitions && app.warnings.has("MISPLACED_KEYS")) {
-    await app.waitUntil(() => difference(app, undefined, plan.pipelines.filter(ignoresPlacement)), "wrong-result");
-    throw new Verdict("reported", "MISPLACED_KEYS");
-  }
   await app.waitUntil(() => difference(app), "wrong-result");
   await app.stopAll();
   for (const deliver of app.delayed) deliver();
@@ -145,8 +139,13 @@ export async function runPlan(plan: Plan, log: (line: string) => void = () => {}
         (line) => log(`${(cluster.time.nowMs / 1000).toFixed(3)} ${line}`),
         release ?? library,
       );
-      await play(app);
-      await check(app);
+      try {
+        await play(app);
+        await check(app);
+      } catch (error) {
+        if (error instanceof Verdict && error.kind === "reported") await checkAfterError(app);
+        throw error;
+      }
     }, RUN_MS_MAX);
     return { violations: [] };
   } catch (error) {

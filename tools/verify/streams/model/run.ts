@@ -8,7 +8,7 @@ import { bundleModel, bundleRelease } from "./bundle";
 const directory = mkdtempSync(join(tmpdir(), "moldau-streams-model-"));
 void bundleModel(directory)
   .then(async (program) => {
-    if (process.argv.includes("--upgrade")) await bundleRelease(directory);
+    if (process.argv.includes("--upgrade") || process.argv.includes("--release")) await bundleRelease(directory);
     process.exitCode =
       spawnSync(process.execPath, [program, ...process.argv.slice(2)], { stdio: "inherit" }).status ?? 1;
   })

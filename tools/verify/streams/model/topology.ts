@@ -103,13 +103,13 @@ class Pipelines {
           })
             .toStream()
             .groupBy((): string => "all", ofIds)
-            .windowedBy(TimeWindows.of({ sizeMs: 2 * windowMs }))
+            .windowedBy(TimeWindows.of({ sizeMs: 2 * windowMs, graceMs: 0 }))
             .aggregate(none, (_key, part, ids) => [...ids, ...part!], store),
         );
       case "streamJoin": {
         const options = {
           name,
-          window: JoinWindows.of({ beforeMs: windowMs, afterMs: windowMs, graceMs }),
+          window: JoinWindows.of({ timeDifferenceMs: windowMs, ...this.grace(pipeline.type !== "join") }),
           ...ofRows,
           otherValue: ofRows.value,
         };
@@ -119,7 +119,7 @@ class Pipelines {
       }
       case "selfJoin": {
         const shared = this.routed(pipeline, "a", "direct");
-        const window = JoinWindows.of({ beforeMs: windowMs, afterMs: windowMs, graceMs });
+        const window = JoinWindows.of({ beforeMs: windowMs, afterMs: windowMs, ...this.grace(false) });
         return shared
           .selectKey((_key, { group }) => group)
           .join(shared, pair, { name, window, ...ofRows, otherValue: ofRows.value });
@@ -225,6 +225,10 @@ class Pipelines {
     }
   }
 
+  private grace(isRequired: boolean): { graceMs?: number } {
+    return isRequired || !this.plan.omitsGrace ? { graceMs: this.plan.graceMs } : {};
+  }
+
   private once<T>(topic: string, create: () => T): T {
     if (!this.sources.has(topic)) this.sources.set(topic, create());
     return this.sources.get(topic) as T;
@@ -247,17 +251,18 @@ class Pipelines {
     rows: Rows,
     { name, shape, emit }: Pick<Extract<Pipeline, { kind: "window" }>, "name" | "shape" | "emit">,
   ): KTable<Windowed<string>, Ids | null> {
-    const { windowMs: sizeMs, graceMs } = this.plan;
+    const { windowMs: sizeMs } = this.plan;
+    const grace = this.grace(emit !== "updates");
     const groups = rows.groupByKey(ofRows);
     const options = { emit: emit === "onClose" ? "onWindowClose" : "onWindowUpdate" } as const;
     const store = { name, ...ofIds };
     const fixed =
       shape === "sliding"
-        ? SlidingWindows.of({ timeDifferenceMs: sizeMs, graceMs })
-        : TimeWindows.of({ sizeMs, advanceMs: shape === "hopping" ? sizeMs / 2 : sizeMs, graceMs });
+        ? SlidingWindows.of({ timeDifferenceMs: sizeMs, ...grace })
+        : TimeWindows.of({ sizeMs, advanceMs: shape === "hopping" ? sizeMs / 2 : sizeMs, ...grace });
     const table: KTable<Windowed<string>, Ids | null> = shape === "session"
       ? groups
-          .windowedBy(SessionWindows.of({ inactivityGapMs: sizeMs, graceMs }), options)
+          .windowedBy(SessionWindows.of({ inactivityGapMs: sizeMs, ...grace }), options)
           .aggregate(none, add, (_key, x, y) => [...x, ...y], store)
       : groups.windowedBy(fixed, options).aggregate(none, add, store);
     return emit === "suppressed" ? table.suppress({ name: `${name}-final`, untilWindowCloses: true }) : table;

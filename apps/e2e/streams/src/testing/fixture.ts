@@ -113,7 +113,6 @@ export class Fixture {
     return {
       bootstrap: this.cluster.bootstrap,
       stateDir: join(this.root, instance),
-      processingGuarantee: "exactly_once_v2",
       commitIntervalMs: 20,
       heartbeatIntervalMs: 30,
       onWarning: (warning: StreamsWarning) => void this.warnings.push(warning),

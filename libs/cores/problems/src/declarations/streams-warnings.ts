@@ -55,12 +55,8 @@ export const STREAMS_WARNINGS = {
     cause: "An option of a step, window or store has no effect.",
     remedy: "Correct or remove the option.",
   },
-  SHARED_SESSIONS: {
-    cause:
-      "The final results of sessions can repeat records, because another step reads the updates of those sessions.",
-    remedy: "Set `closesSessions: true` in the step `suppress`.",
-  },
   LATE_RECORD: {
+    incident: "late-records",
     cause: "A record has come after its grace period.",
     remedy: "Lengthen the grace period, or keep such records with `lateRecordTopic`.",
     page: "streams/time.md",
@@ -80,12 +76,6 @@ export const STREAMS_WARNINGS = {
     cause: "A task has waited a minute for an upstream task.",
     remedy: "Resume or repair the upstream task that the message names, or end the open transaction in its input.",
     page: "streams/time.md",
-  },
-  MISPLACED_KEYS: {
-    incident: "misplaced-keys",
-    cause: "Joined topics were written with different partitioners.",
-    remedy: "Repartition one of the topics, and reset the application.",
-    page: RESET,
   },
   LISTENER: {
     cause: "A listener, a query or the `close` of a processor has thrown.",

@@ -71,10 +71,13 @@ export const WORKLOAD_INCIDENTS = {
     cause: "The warning `OFFSET_RESET` has occurred, and records may have been skipped or an input was truncated.",
   },
   "lost-state": { ...APPLICATION, cause: "The warning `STATE_LOST` has occurred." },
-  "misplaced-keys": {
+  "late-records": {
     ...APPLICATION,
-    cause: "Joined topics were written with different partitioners.",
-    remedy: "Repartition one of the topics, and reset the application.",
+    repair: ({ applicationId }: { applicationId: string }) =>
+      `To keep the results without these records, acknowledge the incident. To include them, lengthen the grace period. ${resetAdvice(applicationId)}`,
+    cause: "Records were dropped, because they came after their grace period.",
+    remedy: "Lengthen the grace period and reset the application, or acknowledge the incident.",
+    page: "streams/time.md#late-records",
   },
   "unmerged-input": {
     ...APPLICATION,

@@ -61,9 +61,7 @@ export class MemoryTask {
     settings: QuerySettings,
     handlers: Handlers,
   ) {
-    const { usesWatermarks, waitsForClock, closeWindowsAfterIdleMs } = settings;
-    // By default, a row closes windows however far ahead it is, unless the next rows contradict it. Infinity would skip that check.
-    const futureMsMax = settings.futureMsMax ?? (waitsForClock ? FUTURE_MS_MAX : Number.MAX_SAFE_INTEGER);
+    const { usesWatermarks, futureMsMax = FUTURE_MS_MAX, closeWindowsAfterIdleMs } = settings;
     if (futureMsMax < Infinity) this.jumpMsMax = jumpMsMaxOf({ futureMsMax, graceMsMax: plan.graceMsMax });
     this.inputs = new Set(plan.sourceTopics);
     this.task = plan.createTask(
@@ -79,7 +77,6 @@ export class MemoryTask {
         idleMsMax: -1,
         usesWatermarks,
         futureMsMax,
-        waitsForClock,
         hasWrongClock: () => this.hasWrongClock,
         ...handlers,
       },

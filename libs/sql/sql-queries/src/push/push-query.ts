@@ -131,9 +131,7 @@ function planStateful(query: Query, request: QueryRequest, { reader, host }: Ser
       onLate: ({ timestampMs, streamTimeMs }) => {
         const message =
           `A record was dropped, because it is ${streamTimeMs - timestampMs} ms behind the newest one, and its window has closed. ` +
-          (streamTimeMs > Date.now()
-            ? "The newest one is ahead of the clock, so set moldau.wait.for.clock=true."
-            : "Set a longer GRACE PERIOD.");
+          "Set a longer GRACE PERIOD.";
         session.log?.({ stage: "processing", kind: "late", message });
       },
     });

@@ -17,7 +17,6 @@ import {
   FUTURE_MS_MAX,
   STREAM_TIME,
   UPSTREAM_IDLE_MS,
-  WAIT_FOR_CLOCK,
 } from "../statements/query-properties";
 import { type DropCounts, type DropReason, reasonOf } from "./drop-counts";
 import type { Execution } from "./execution";
@@ -391,15 +390,9 @@ export class HostedQuery {
       streamTime: query.properties[STREAM_TIME] === "java" ? "java" : "watermarks",
       upstreamIdleMs: numberOf(UPSTREAM_IDLE_MS),
       closeWindowsAfterIdleMs: numberOf(CLOSE_AFTER_IDLE_MS) || undefined,
-      waitsDuringOutages: true,
-      waitsForClock: query.properties[WAIT_FOR_CLOCK] === "true",
       futureMsMax: numberOf(FUTURE_MS_MAX),
       onLateRecord: ({ record, timestampMs, streamTimeMs }) => {
-        const remedy =
-          streamTimeMs > Date.now()
-            ? `Stream time is ahead of the clock, so set ${WAIT_FOR_CLOCK}=true`
-            : "Lengthen the GRACE PERIOD";
-        const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. ${remedy} to include such rows.`;
+        const message = `The row is late: its time ${timestampMs} is ${streamTimeMs - timestampMs} ms behind stream time. Lengthen the GRACE PERIOD to include such rows.`;
         log({ stage: "processing", kind: "late", message, ...positionOf(record) });
       },
       onSkippedRecord: (skipped) => log(entryOfSkipped(skipped)),

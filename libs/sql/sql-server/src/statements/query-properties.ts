@@ -8,7 +8,6 @@ export const STREAM_TIME = "moldau.stream.time";
 export const UPSTREAM_IDLE_MS = "moldau.upstream.idle.ms";
 export const CLOSE_AFTER_IDLE_MS = "moldau.close.windows.after.idle.ms";
 export const FUTURE_MS_MAX = "moldau.future.max.ms";
-export const WAIT_FOR_CLOCK = "moldau.wait.for.clock";
 
 interface Rule {
   readonly names: RegExp;
@@ -36,7 +35,6 @@ const RULES: readonly Rule[] = [
   { names: /^moldau\.sql\.dialect$/, values: [/^(?:ksql|standard)$/i, "ksql or standard"] },
   { names: /^moldau\.key\.placement$/, values: [/^(?:any|murmur2)$/i, "any or murmur2"] },
   { names: /^moldau\.(?:upstream\.idle|future\.max|close\.windows\.after\.idle)\.ms$/, values: NUMBER },
-  { names: /^moldau\.wait\.for\.clock$/, values: FLAG },
   { names: /^ksql\.functions\.collect_(?:list|set)\.limit$/, values: NUMBER },
   { names: /^ksql\.query\.pull\.(?:table\.scan|range\.scan|stream|limit\.clause)\.enabled$/, values: FLAG },
   { names: /^ksql\.(?:fail\.on\.deserialization\.error|timestamp\.throw\.on\.invalid)$/, values: FLAG },

@@ -3,7 +3,7 @@
 // flow and returns a new one. `Planning` holds what the steps share.
 
 import { type DataType, formatType, type Row } from "@moldau/rows";
-import { type KStream, type KTable, type Serde, Serdes, StreamsBuilder } from "@moldau/topology";
+import { type KStream, type KTable, type Serde, Serdes, StreamsBuilder, withOwnKeyChecks } from "@moldau/topology";
 import type { Analysis } from "../analysis/analyze";
 import { columnsOf, keyEncodingOf, type KeyWindow, type Source } from "../catalog";
 import type { PlanContext } from "./context";
@@ -66,7 +66,7 @@ export interface StateDescription {
 
 /** A topology under construction. */
 export class Planning {
-  readonly builder = new StreamsBuilder();
+  readonly builder = withOwnKeyChecks(new StreamsBuilder());
   readonly state: StateDescription[] = [];
   readonly uncheckedColumns = new Set<string>();
 

@@ -7,7 +7,7 @@ import type { StreamsState, StreamsWarning } from "./status";
 export interface SharedOptions extends ClientOptions {
   /** Local state is kept in a subdirectory for each application id. Default: `moldau-streams` in the temporary directory. */
   stateDir?: string | undefined;
-  /** Default: "at_least_once". With both guarantees, only committed input records are read. */
+  /** Default: "exactly_once_v2". With "at_least_once", a crash can repeat results. With both, only committed input records are read. */
   processingGuarantee?: "at_least_once" | "exactly_once_v2" | undefined;
   /**
    * Default: 100 with exactly-once, otherwise 1,000. A commit also forwards the updates in the record caches. While there is a backlog,
@@ -33,7 +33,7 @@ export interface SharedOptions extends ClientOptions {
   sessionTimeoutMs?: number | undefined;
   /** Default: 500. */
   heartbeatIntervalMs?: number | undefined;
-  /** The transaction timeout must exceed the duration of the slowest asynchronous step. Default: 30,000. */
+  /** The transaction timeout must exceed the duration of the slowest asynchronous step. Default: 30,000, or twice `commitIntervalMs` if that is more. */
   transactionTimeoutMs?: number | undefined;
   /** The compression for all records that the application writes. Default: "none". */
   compression?: ProducerOptions["compression"];
@@ -87,32 +87,25 @@ export interface TopologyOptions {
   upstreamIdleMs?: number | undefined;
   /** The watermark of an input partition that has had no record for this long follows the clock, at this distance. Default: never. */
   closeWindowsAfterIdleMs?: number | undefined;
-  /** A record that is further ahead of the clock and of stream time is processed, but closes no window. Default: 300,000. */
-  futureMsMax?: number | undefined;
   /**
-   * Whether a record within `futureMsMax` closes a window only when the clock has passed that window too, which protects quiet topics
-   * from a fast clock. Default: false, so that it closes windows after 5 s without a correct record.
+   * A record that is further ahead of the clock and of stream time is processed, but closes no window. A nearer one closes a window
+   * when the clock has passed that window too. With Infinity, every timestamp closes windows at once. Default: 300,000.
    */
-  waitsForClock?: boolean | undefined;
+  futureMsMax?: number | undefined;
   /**
    * In a `StreamsRuntime` with `cuts`: the topology reads its input only up to the latest cut, and runs on the same instance as the others
    * with this option. It needs one output topic, no repartitions, and topics with one partition. Default: false.
    */
   inLockstep?: boolean | undefined;
-  /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. */
+  /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. They then open no incident. */
   lateRecordTopic?: string | undefined;
-  /** Called for each record that is too late for a window, a join or a versioned table. */
+  /** Called for each record that is too late for a window, a join or a versioned table. It then opens no incident. */
   onLateRecord?: ((late: UntimelyRecord) => void) | undefined;
   /** Called for each record that a step skips because it needs a key or a value, and the record has none. */
   onSkippedRecord?: ((skipped: SkippedRecord) => void) | undefined;
   /** Records that fail are written to this topic, in the same transaction, and processing continues (KIP-1034). */
   deadLetterTopic?: string | undefined;
-  /**
-   * Whether a task waits while its serde reports an outage, such as that of a schema registry. Otherwise the topology stops.
-   * Default: `onFailure` decides as for any failure; without it, true if there is a `deadLetterTopic`.
-   */
-  waitsDuringOutages?: boolean | undefined;
-  /** Decides for each record that fails. Default: "continue" if there is a `deadLetterTopic`, otherwise "fail". */
+  /** Decides for each record that fails; the outage of a serde is no failure. Default: "continue" if there is a `deadLetterTopic`, otherwise "fail". */
   onFailure?: ((failure: RecordFailure) => "fail" | "continue") | undefined;
   onStateChange?: ((state: StreamsState, previous: StreamsState) => void) | undefined;
   /** Called when an error stops the topology. Without it, an error after the start is an unhandled rejection of `stopped`. */

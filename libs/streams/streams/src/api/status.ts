@@ -28,17 +28,15 @@ export interface StreamsWarning {
     | "BLOCKED"
     | "NO_TRANSACTIONS"
     | "UNKNOWN_OPTION"
-    | "SHARED_SESSIONS"
     | "LATE_RECORD"
     | "UNMERGED_INPUT"
     | "FUTURE_TIMESTAMP"
     | "WAITING"
-    | "MISPLACED_KEYS"
     | "LISTENER";
   /** The application id, or the runtime's group id if all topologies are affected. */
   readonly applicationId: string;
   readonly message: string;
-  /** Whether the input of an OFFSET_RESET is known to be complete, so that no record is skipped. */
+  /** Whether an OFFSET_RESET is known to skip no record, or the application receives the record of a LATE_RECORD. */
   readonly isLossless?: boolean;
   /** The partition of an OFFSET_RESET or STATE_LOST, as `TOPIC-N`, if a restart can report the same loss with the same message. */
   readonly damagedPartition?: string;

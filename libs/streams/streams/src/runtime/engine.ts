@@ -123,7 +123,6 @@ export class Engine {
     this.dispatch(topology, "add");
     topology.setState("REBALANCING");
     for (const message of topology.plan.unknownOptions) topology.warn("UNKNOWN_OPTION", message);
-    for (const message of topology.plan.sharedSessions ?? []) topology.warn("SHARED_SESSIONS", message);
   }
 
   /** Commits the topology's work, unless it has failed, and releases its tasks and its state directory. Never rejects. */

@@ -14,6 +14,7 @@ import type { SharedSamples } from "../time/shared-samples";
 import { UntimelyRecords } from "../time/untimely-records";
 import { ProgressWatch } from "../time/progress-watch";
 import { type HistoryNotes, InputHistory } from "../topics/input-history";
+import { KeyCheck } from "../topics/key-check";
 import { KeyPlacement } from "../topics/key-placement";
 import { OutputChecks } from "../topics/output-checks";
 import { partitionCountsOf, prepareTopics } from "../topics/prepare-topics";
@@ -66,7 +67,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   const tombstoneMs = new Map([...configs].map(([topic, each]) => [topic, tombstoneMsOf(each)]));
   const prepareSerdes = () => Promise.all(plan.prepareSerdes());
   await prepareSerdes().catch((error: unknown) => {
-    if (!options.waitsDuringOutages || !isOutage(error)) throw error;
+    if (!isOutage(error)) throw error;
     return outages.outlast(error, prepareSerdes, () => topology.isLive);
   });
   await directory?.relocate(plan.subtopologies);
@@ -78,7 +79,12 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
     untimely: new UntimelyRecords(options, warn, (topic) => progress.order.beyondLimit.has(topic)),
     mergedBytesMax: settings.bufferBytesMax / 2,
   };
-  const keyPlacement = new KeyPlacement(plan, partitionCountsOf(topics), (message) => warn("MISPLACED_KEYS", message));
+  const keyCheck = new KeyCheck(new KeyPlacement(plan, partitionCountsOf(topics)), {
+    offsets,
+    createReaders,
+    signal,
+    wake: shared.wake,
+  });
   const tasks = new TopologyTasks({
     ...context,
     ...shared,
@@ -88,7 +94,7 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
     inputs,
     outputChecks,
     tombstoneMs,
-    keyPlacement,
+    keyCheck,
     isPaused: () => topology.isPaused,
   });
   await tasks.refreshOffsetSums();

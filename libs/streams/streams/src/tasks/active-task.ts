@@ -118,6 +118,7 @@ export class ActiveTask extends LocalTask {
     if (this.backfill !== undefined) return this.sendBackfill(this.backfill);
     const { task } = this;
     if (task === undefined || (!this.hasWork && nowMs < this.nextDeadlineMs)) return false;
+    if (!this.context.keyCheck.permitsProcessing()) return false;
     this.isDirty = true;
     this.stepEndsMs = performance.now() + STEP_MS;
     const count = task.process(Math.min(RECORDS_PER_STEP_MAX, this.quota.remaining), nowMs, this.isOverdue);
@@ -351,7 +352,7 @@ export class ActiveTask extends LocalTask {
     });
     const onReceived = (records: readonly IncomingRecord[]): void => {
       this.hasWork = true;
-      context.keyPlacement.inspect(records);
+      context.keyCheck.inspect(records);
     };
     // A task can read one topic at several positions. Each such reading has a cursor of its own.
     const readingsOf = (topic: string) => Array.from({ length: task.readingsOf(topic) }, (_, reading) => reading);
@@ -436,22 +437,16 @@ export class ActiveTask extends LocalTask {
     this.send(this.context.outputChecks?.fitted(letter, Date.now()) ?? letter);
   }
 
-  /**
-   * Retries a serde call until its outage ends. Returns undefined if the error is no outage, or the task does not wait for
-   * outages.
-   */
+  /** Retries a serde call until its outage ends. Returns undefined if the error is no outage, or the task has stopped. */
   private outlast<T>(error: unknown, call: () => T | Promise<T>, signal: AbortSignal): Promise<T> | undefined {
-    const { deadLetterTopic, onFailure, waitsDuringOutages } = this.context.options;
-    const waits = waitsDuringOutages ?? (deadLetterTopic !== undefined && onFailure === undefined);
-    if (!isOutage(error) || !waits || signal.aborted) return undefined;
+    if (!isOutage(error) || signal.aborted) return undefined;
     return this.context.outages.outlast(error, call, () => !signal.aborted);
   }
 
   /** Decides whether processing continues after a failed record, and writes the dead letter if it does. */
   private handle(failure: RecordFailure): "fail" | "continue" {
-    const { deadLetterTopic, onFailure, waitsDuringOutages } = this.context.options;
-    const decidesOutages = onFailure !== undefined && waitsDuringOutages === undefined;
-    if (failure.stage !== "processing" && isOutage(failure.error) && !decidesOutages) return "fail";
+    const { deadLetterTopic, onFailure } = this.context.options;
+    if (failure.stage !== "processing" && isOutage(failure.error)) return "fail";
     this.context.counters.failed++;
     const defaultVerdict = deadLetterTopic === undefined ? "fail" : "continue";
     const verdict = onFailure === undefined ? defaultVerdict : onFailure(failure);

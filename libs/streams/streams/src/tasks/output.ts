@@ -192,7 +192,7 @@ export class Output {
       await this.begin();
     } catch (error) {
       await this.replace();
-      throw error;
+      throw this.holdsState ? error : withRemedy(error, this.services.settings);
     }
   }
 
@@ -287,6 +287,20 @@ export class Output {
     const { client, compression, allowAutoTopicCreation } = settings;
     return { ...client, compression, allowAutoTopicCreation, timeoutMs: timeouts.deliveryMs, bufferBytesMax };
   }
+}
+
+/** An application that has chosen no guarantee does not know that it needs transactions. */
+function withRemedy(error: unknown, { groupId }: RuntimeSettings): unknown {
+  const isDenied = hasCode(error, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED);
+  if (!(error instanceof KafkaClientError) || !(isDenied || error.code === KafkaError.COORDINATOR_NOT_AVAILABLE))
+    return error;
+  const need = isDenied
+    ? `the permission Write on the transactional ids with the prefix ${groupId}-`
+    : "a transaction coordinator, and so as many brokers as transaction.state.log.replication.factor";
+  return new KafkaClientError(`${error.message}. Exactly-once processing needs ${need}`, error.code, {
+    cause: error,
+    detail: error.detail,
+  });
 }
 
 function enqueue(queue: Queue | RecordSpool, record: OutputRecord, listener: DeliveryListener): void {

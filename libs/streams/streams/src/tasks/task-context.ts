@@ -10,7 +10,7 @@ import type { SharedReader } from "../reading/shared-reader";
 import type { Lockstep } from "../runtime/lockstep";
 import type { UntimelyRecords } from "../time/untimely-records";
 import type { ProgressWatch } from "../time/progress-watch";
-import type { KeyPlacement } from "../topics/key-placement";
+import type { KeyCheck } from "../topics/key-check";
 import type { OutputChecks } from "../topics/output-checks";
 import type { Topics } from "../topics/prepare-topics";
 import type { InputStarts } from "./input-starts";
@@ -35,7 +35,7 @@ export interface TaskContext {
   /** Set if the topology has `inLockstep`. */
   readonly lockstep: Lockstep | undefined;
   readonly isPaused: () => boolean;
-  readonly keyPlacement: KeyPlacement;
+  readonly keyCheck: KeyCheck;
   readonly untimely: UntimelyRecords;
   /** The limit for each partition of an ordered repartition topic. */
   readonly mergedBytesMax: number;

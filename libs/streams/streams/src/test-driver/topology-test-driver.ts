@@ -118,9 +118,6 @@ export class TopologyTestDriver {
     ]) {
       process.emitWarning(message, { type: "StreamsWarning", code: "UNKNOWN_OPTION" });
     }
-    for (const message of this.plan.sharedSessions ?? []) {
-      process.emitWarning(message, { type: "StreamsWarning", code: "SHARED_SESSIONS" });
-    }
     const { streamTime = "java", closeWindowsAfterIdleMs } = options;
     const usesWatermarks = streamTime === "watermarks";
     if (!usesWatermarks && streamTime !== "java")

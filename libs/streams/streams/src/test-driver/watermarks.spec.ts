@@ -6,7 +6,7 @@ const strings = { key: Serdes.string, value: Serdes.string };
 /** Final counts of paid and unpaid orders in windows of 10 ms, two repartitions after a join of 50 ms. */
 function shop(options: TestDriverOptions, { isAsync = false } = {}) {
   const [builder, results] = [new StreamsBuilder(), [] as string[]];
-  const window = JoinWindows.of({ timeDifferenceMs: 50 });
+  const window = JoinWindows.of({ timeDifferenceMs: 50, graceMs: 0 });
   const joined = builder
     .stream("orders", strings)
     .filter((_key, value) => value !== "draft")
@@ -14,7 +14,7 @@ function shop(options: TestDriverOptions, { isAsync = false } = {}) {
   (isAsync ? joined.mapValuesAsync((status) => Promise.resolve(status)) : joined)
     .repartition({ name: "moved", ...strings })
     .groupBy((_key, status) => status, strings)
-    .windowedBy(TimeWindows.of({ sizeMs: 10 }), { emit: "onWindowClose" })
+    .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 0 }), { emit: "onWindowClose" })
     .count({ name: "counts" })
     .toStream()
     .foreach(({ key, window }, count) => void results.push(`${key}@${window.startMs}=${count}`));

@@ -11,6 +11,8 @@ import type { StreamsWarning } from "../api/status";
 /** Each step causes at most one warning of a kind in this time. */
 const WARNING_MS = 60_000;
 
+type Details = Pick<StreamsWarning, "isLossless">;
+
 function describe({ record, timestampMs, streamTimeMs }: UntimelyRecord): string {
   const subject = record ? `the record at offset ${record.offset} of ${record.topic}-${record.partition}` : "a result";
   return `${subject} has the timestamp ${timestampMs}, and stream time is ${streamTimeMs}`;
@@ -22,7 +24,7 @@ export class UntimelyRecords {
 
   constructor(
     private readonly options: TopologyOptions,
-    private readonly warn: (code: StreamsWarning["code"], message: string) => void,
+    private readonly warn: (code: StreamsWarning["code"], message: string, details: Details) => void,
     private readonly hasTooManyWriters: (topic: string) => boolean,
   ) {}
 
@@ -32,26 +34,22 @@ export class UntimelyRecords {
    */
   taskOptions(
     write: (topic: string, failure: RecordFailure) => void,
-  ): Pick<TaskOptions, "futureMsMax" | "waitsForClock" | "onLate" | "onAhead" | "onSkipped"> {
-    const { streamTime, futureMsMax, waitsForClock, lateRecordTopic, onLateRecord, onSkippedRecord } = this.options;
+  ): Pick<TaskOptions, "futureMsMax" | "onLate" | "onAhead" | "onSkipped"> {
+    const { streamTime, futureMsMax, lateRecordTopic, onLateRecord, onSkippedRecord } = this.options;
     const remedy =
       lateRecordTopic === undefined
         ? "Lengthen the grace period, or set lateRecordTopic to keep such records."
         : `It is written to ${lateRecordTopic}.`;
-    const causeOf = ({ streamTimeMs }: UntimelyRecord): string =>
-      streamTimeMs > Date.now() && !waitsForClock && streamTime !== "java"
-        ? "A timestamp in the future has closed its window, which waitsForClock prevents. "
-        : "";
     return {
       futureMsMax: futureMsMax ?? (streamTime === "java" ? Infinity : FUTURE_MS_MAX),
-      waitsForClock: waitsForClock === true,
       onLate: (late) => {
         if (lateRecordTopic !== undefined) write(lateRecordTopic, failureOfLate(late));
         else this.reportIfUnmerged(late);
         this.report(
           "LATE_RECORD",
           late,
-          () => `A record is too late for step ${late.step}: ${describe(late)}. ${causeOf(late)}${remedy}`,
+          () => `A record is too late for step ${late.step}: ${describe(late)}. ${remedy}`,
+          { isLossless: (lateRecordTopic ?? onLateRecord) !== undefined },
         );
         try {
           onLateRecord?.(late);
@@ -90,12 +88,21 @@ export class UntimelyRecords {
     );
   }
 
-  private report(code: StreamsWarning["code"], { step }: { step: string }, message: () => string): void {
+  private report(
+    code: StreamsWarning["code"],
+    { step }: { step: string },
+    message: () => string,
+    details: Details = {},
+  ): void {
     const kind = `${code} ${step}`;
     const last = this.warnings.get(kind);
     const atMs = performance.now();
     if (last !== undefined && atMs - last.atMs < WARNING_MS) return void last.count++;
     this.warnings.set(kind, { atMs, count: 0 });
-    this.warn(code, last?.count ? `${message()} There were ${last.count} more since the last warning.` : message());
+    this.warn(
+      code,
+      last?.count ? `${message()} There were ${last.count} more since the last warning.` : message(),
+      details,
+    );
   }
 }

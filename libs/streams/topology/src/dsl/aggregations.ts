@@ -9,7 +9,7 @@ import { slidingAggregate } from "../operators/sliding-aggregate";
 import { passThrough } from "../operators/stateless";
 import type { OldValues, TableStore } from "../operators/table-store";
 import { timeAggregate } from "../operators/time-aggregate";
-import type { SessionWindows, SlidingWindows, TimeWindows } from "../operators/windows";
+import { missingGrace, type SessionWindows, type SlidingWindows, type TimeWindows } from "../operators/windows";
 import { changeSerde } from "../serdes/change";
 import type { AnySerde } from "../serdes/serde";
 import { sessionWindowedSerde, timeWindowedSerde } from "../serdes/windowed";
@@ -61,6 +61,28 @@ interface Shape {
   operator(aggregator: Aggregator, input: number): Operator;
 }
 
+/** A default grace period below this would not cover ordinary disorder. */
+const GRACE_MS_MIN = 60_000;
+
+/** How long the store must keep a window, apart from the grace period. */
+function lifetimeMsOf(windows: Windowing["windows"]): number {
+  if (windows.kind === "time") return windows.sizeMs;
+  return windows.kind === "session" ? windows.inactivityGapMs : 2 * windows.timeDifferenceMs;
+}
+
+/** Checks that a default grace period may apply, and shortens it to the retention that the application has chosen. */
+function withFittedGrace(windowing: Windowing, { name, retentionMs = Infinity }: AnyMaterialized): Windowing {
+  const { windows } = windowing;
+  if (!windows.hasDefaultGrace) return windowing;
+  if (windowing.emitsOnClose) throw missingGrace(`Aggregation ${name} emits its results`);
+  const graceMs = Math.min(windows.graceMs, retentionMs - lifetimeMsOf(windows));
+  if (graceMs >= GRACE_MS_MIN) return { ...windowing, windows: { ...windows, graceMs } };
+  throw new TopologyError(
+    `Store ${name} needs a retentionMs of at least ${lifetimeMsOf(windows) + GRACE_MS_MIN} to accept records that are ` +
+      `out of order, but has ${retentionMs}. Raise or remove it, or give its windows graceMs.`,
+  );
+}
+
 function retentionOf({ name, retentionMs, historyRetentionMs }: AnyMaterialized, minMs: number): number {
   if (historyRetentionMs !== undefined)
     throw new TopologyError(`Store ${name} has windows, so it cannot be versioned.`);
@@ -87,21 +109,20 @@ function shapeOf(
   // As in Java, the final results of sliding windows are not cached. Those of sessions have a cache that changes no result.
   const caching = (!emitsOnClose || windows.kind !== "sliding") && (options.caching ?? true);
   const typed = { ...options, ...serdes, caching };
+  const retentionMs = retentionOf(options, lifetimeMsOf(windows) + windows.graceMs);
   if (windows.kind === "session") {
-    const graceMs = windows.inactivityGapMs + windows.graceMs;
-    const store = sessionStore(typed, { retentionMs: retentionOf(options, graceMs), isIndexed: emitsOnClose });
-    const results: Sessions = { store, suppressions: [], areFinal: emitsOnClose };
+    const store = sessionStore(typed, { retentionMs, isIndexed: emitsOnClose });
+    const results: Sessions = { areFinal: emitsOnClose };
     return {
       store,
       key: sessionWindowedSerde(serdes.key),
-      graceMs,
-      sessions: emitsOnClose ? undefined : results,
+      graceMs: windows.inactivityGapMs + windows.graceMs,
+      sessions: results,
       operator: (aggregator, input) =>
         sessionAggregate({ aggregator, input, store, results, ...shared }, windows, aggregation.merger!),
     };
   }
   const sizeMs = windows.kind === "time" ? windows.sizeMs : windows.timeDifferenceMs;
-  const retentionMs = retentionOf(options, (windows.kind === "time" ? sizeMs : 2 * sizeMs) + windows.graceMs);
   const store = windowStore(typed, { sizeMs, retentionMs, retainsDuplicates: false, isIndexed: emitsOnClose });
   const { slicing } = windowing;
   if (slicing) {
@@ -137,14 +158,20 @@ function openFromMs({ windows }: Windowing, timeMs: number): number {
  * cogroup ends with a step that merges their results. The steps get the names that Java gives them.
  */
 export function aggregateStreams(aggregation: StreamAggregation, options: AnyMaterialized): TableFlow {
-  const { kind, inputs, windowing } = aggregation;
+  const { kind, inputs } = aggregation;
   const first = inputs[0]!.grouping.flow;
   const { graph } = first;
   const storeName = checkedName(options?.name, "An aggregation");
   const { stepName } = options;
   const serdes = requireSerdes(storeName, options, { key: first.key, value: aggregation.value });
   const oldValues = { areSent: false };
-  const { store, key, graceMs, sessions, operator } = shapeOf(aggregation, options, serdes, oldValues);
+  const windowing = aggregation.windowing && withFittedGrace(aggregation.windowing, options);
+  const { store, key, graceMs, sessions, operator } = shapeOf(
+    { ...aggregation, windowing },
+    options,
+    serdes,
+    oldValues,
+  );
   const isCogroup = kind === "COGROUPKSTREAM-AGGREGATE";
   const singleName = isCogroup ? undefined : graph.name(kind, stepName);
   const flows = inputs.map(({ grouping: { flow }, grouping }) =>
@@ -161,6 +188,7 @@ export function aggregateStreams(aggregation: StreamAggregation, options: AnyMat
       stores: [store],
       time: windowing && {
         graceMs,
+        hasDefaultGrace: windowing.windows.hasDefaultGrace,
         holdsResults: windowing.emitsOnClose,
         heldFromMs: (timeMs) => openFromMs(windowing, timeMs),
         includesEnd: windowing.windows.kind !== "time",

@@ -48,7 +48,7 @@ const names: { [Kind in keyof Kinds]: OptionNames<Kinds[Kind]> } = {
   streamJoined: { ...grouped, ...stored, window: 1, otherValue: 1, emitsUnmatchedAtOnce: 1, internalNames: 1 },
   joined: { ...grouped, graceMs: 1, repartitionName: 1 },
   emit: { emit: 1 },
-  suppressed: { ...buffer, untilWindowCloses: 1, closesSessions: 1, timeLimitMs: 1, whenFull: 1 },
+  suppressed: { ...buffer, untilWindowCloses: 1, timeLimitMs: 1, whenFull: 1 },
   process: { ...grouped, stores: 1 },
 };
 

@@ -145,7 +145,7 @@ export interface Joined<K, V> extends StepSerdes<K, V> {
 
 /** When a windowed aggregation forwards its results. */
 export interface EmitOptions {
-  /** "onWindowUpdate" by default. A window closes only when a later record advances stream time. */
+  /** "onWindowUpdate" by default. "onWindowClose" needs windows with `graceMs`. A window closes only when a later record advances stream time. */
   readonly emit?: "onWindowUpdate" | "onWindowClose";
 }
 
@@ -161,14 +161,12 @@ export interface BufferOptions extends Pick<StoreOptions, "logging" | "storage">
   readonly bytesMax?: number;
 }
 
-/** Emits only the final result of each window. A full buffer stops the application, because an early result would not be final. */
+/**
+ * Emits only the final result of each window, which needs windows with `graceMs`. A full buffer stops the application, because an
+ * early result would not be final. A late record then begins a new session instead of extending a closed one, for all readers of the aggregation.
+ */
 export interface UntilWindowCloses extends BufferOptions {
   readonly untilWindowCloses: true;
-  /**
-   * Whether a late record begins a new session, instead of extending a closed one whose records would then be emitted twice. It
-   * applies to all readers of the aggregation. The default is true, unless another step reads the aggregation's updates.
-   */
-  readonly closesSessions?: boolean;
 }
 
 /** Emits at most one update of a key within a period of stream time. */

@@ -15,7 +15,9 @@ import type { KStream, KTable } from "./api";
 import { addStep, type Flow } from "./flow";
 import { GroupedStream } from "./grouped";
 import { Stream, tableOf } from "./stream";
+import type { StreamsBuilder } from "./streams-builder";
 import type { Table } from "./table";
+import { graphOf } from "./topology";
 
 const flowOf = (stream: unknown): Flow => (stream as Stream).flow;
 const streamOf = <K, V>(flow: Flow) => new Stream(flow) as unknown as KStream<K, V>;
@@ -45,6 +47,12 @@ export function reviseResults<K, V, R>(
   flow.sendOldValues(true);
   const node = addStep(flow, `${store.name}-revise`, revise(store, options), { stores: [store] });
   return streamOf({ graph: flow.graph, node, key: flow.key, topics: flow.topics, needsRepartition: false });
+}
+
+/** Returns the builder, whose topology does not stop at a misplaced key. The planner checks keys with `inspectKeys` instead. */
+export function withOwnKeyChecks(builder: StreamsBuilder): StreamsBuilder {
+  graphOf(builder.build()).checksKeyPlacement = false;
+  return builder;
 }
 
 /** Calls `inspect` with the key of each record of an input topic, its position, and the topic's number of partitions. */

@@ -5,6 +5,7 @@ import { joinWindow, streamJoin } from "../operators/stream-join";
 import { streamTableJoin } from "../operators/stream-table-join";
 import type { JoinType } from "../operators/table-join";
 import type { TableView } from "../operators/table-store";
+import { missingGrace } from "../operators/windows";
 import type { AnySerde } from "../serdes/serde";
 import { checkedName, internalStore, windowStore } from "../stores/definitions";
 import { addStep, BYTES, copartition, type Flow, repartition, requireSerde, requireSerdes } from "./flow";
@@ -56,6 +57,7 @@ export function joinStreams(
     type === "inner" || options.emitsUnmatchedAtOnce
       ? undefined
       : internalStore({ name: outerName, storage, logging, ...BYTES }, "unmatched");
+  if (unmatched && windows.hasDefaultGrace) throw missingGrace(`Join ${name} emits its unmatched records`);
   const operators = streamJoin({
     windows,
     joiner,
@@ -89,6 +91,7 @@ export function joinStreams(
       stores: [i === 0 ? rightStore : leftStore, ...(unmatched ? [unmatched] : [])],
       time: {
         graceMs: windows.graceMs,
+        hasDefaultGrace: windows.hasDefaultGrace,
         holdsResults: unmatched !== undefined,
         heldFromMs: (timeMs) => timeMs - waitMs,
         joinsStreams: true,

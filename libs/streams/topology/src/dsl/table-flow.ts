@@ -1,10 +1,11 @@
 // What the DSL knows about a table while the topology is built, and the operations that derive a table without a second table.
-import type { Node, Sessions, StepTime } from "../graph/graph";
+import type { Node, StepTime } from "../graph/graph";
 import { integerAtLeast, synchronous, TopologyError } from "../errors";
 import type { KeyValueFunction, ValueFunction } from "../operators/stateless";
 import { suppress, suppressedView, VERSION_3 } from "../operators/suppress";
 import { mappedView, tableMapping, tableSource } from "../operators/table";
 import { type OldValues, storeView, type TableStore, type TableView } from "../operators/table-store";
+import { missingGrace } from "../operators/windows";
 import type { StoreDefinition } from "../stores/definition";
 import { checkedName, internalStore, keyValueStore, versionedStore } from "../stores/definitions";
 import { addStep, copartition, type Flow, type KnownSerdes, requireSerdes } from "./flow";
@@ -132,19 +133,6 @@ function windowsAt({ time, parents, source }: Node): StepTime[] {
   return time?.includesEnd === undefined ? (source?.writer ? [source.writer] : parents).flatMap(windowsAt) : [time];
 }
 
-/** Records a suppression in the session aggregations among `windows`, for `decideFinalSessions`. */
-function addToSessions({ graph }: Flow, windows: StepTime[], suppression: Sessions["suppressions"][number]): void {
-  const { step, closesSessions } = suppression;
-  const all = windows.flatMap(({ sessions }) => sessions ?? []);
-  if (closesSessions !== undefined) {
-    const option = `The option closesSessions of step ${step}`;
-    if (typeof closesSessions !== "boolean") throw new TopologyError(`${option} must be true or false.`);
-    if (all.length === 0)
-      graph.report([`${option} has no effect. It needs untilWindowCloses, and updates of sessions.`]);
-  }
-  for (const { suppressions } of all) suppressions.push(suppression);
-}
-
 /** Adds `suppress`, which buffers updates until their window closes or a time limit has passed. */
 export function suppressTable(parent: TableFlow, options: UntilWindowCloses | UntilTimeLimit): TableFlow {
   const name = checkedName(options?.name, "The step suppress");
@@ -165,8 +153,10 @@ export function suppressTable(parent: TableFlow, options: UntilWindowCloses | Un
   parent.sendOldValues(true);
   const waitMs = isFinal ? parent.graceMs! : integerAtLeast(0, "timeLimitMs", options.timeLimitMs);
   const windows = isFinal ? windowsAt(parent.node) : [];
-  const { closesSessions } = options as UntilWindowCloses;
-  addToSessions(parent, windows, { step: name, buffer: store, closesSessions });
+  for (const { hasDefaultGrace, sessions } of windows) {
+    if (hasDefaultGrace) throw missingGrace(`Step ${name} emits its results`);
+    if (sessions) sessions.areFinal = true;
+  }
   // This is the lowest timestamp that a buffered result can have at a given time. The watermark of later steps must not pass
   // it.
   const heldFromMs = (timeMs: number): number =>

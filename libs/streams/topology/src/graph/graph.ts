@@ -23,12 +23,9 @@ export interface Source {
   readonly writer?: Node | undefined;
 }
 
-/** An aggregation that forwards each update of its sessions. The steps of a cogroup share one. */
+/** An aggregation in session windows. The steps of a cogroup share one. */
 export interface Sessions {
-  readonly store: StoreDefinition;
-  /** The later steps that emit only its final results. */
-  readonly suppressions: { step: string; buffer: StoreDefinition; closesSessions: boolean | undefined }[];
-  /** Whether a closed session must not change. `decideFinalSessions` sets it. */
+  /** Whether a closed session must not change, because the aggregation or a later `suppress` emits it as a final result. */
   areFinal: boolean;
 }
 
@@ -38,6 +35,7 @@ export interface Sessions {
  */
 export interface StepTime {
   readonly graceMs?: number | undefined;
+  readonly hasDefaultGrace?: boolean;
   /** Whether it forwards some results only when its time has advanced. */
   readonly holdsResults: boolean;
   /** The lowest timestamp of a result that is not final at this time. */
@@ -101,6 +99,8 @@ export class Graph {
   readonly subtractingTopics: Set<string> = new Set();
   readonly offsetResets: Map<string, OffsetReset> = new Map();
   readonly unknownOptions: Set<string> = new Set();
+  /** False if the topology has steps of its own that check the partitions of joined keys. */
+  checksKeyPlacement = true;
   private readonly readers = new Map<string, string>();
   private generatedNames = 0;
 

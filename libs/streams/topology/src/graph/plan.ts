@@ -14,7 +14,6 @@ import { StreamTask } from "../task/stream-task";
 import type { Application } from "../task/task-scope";
 import { descendantsOf, type Feed, lanesOf, leadingTablesOf, leadsOf } from "../time/lanes";
 import { reachesHeldResults, type TimePlan, timePlanOf } from "../time/time-plan";
-import { decideFinalSessions } from "./final-sessions";
 import type { Graph, Node } from "./graph";
 import { connectedGroups, subtopologiesOf, usersOfStores } from "./subtopologies";
 
@@ -184,7 +183,6 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
   if (graph.nodes.size === 0 && graph.globalStores.length === 0) {
     throw new TopologyError("The topology is empty. Add a stream, a table or a source.");
   }
-  const sharedSessions = decideFinalSessions(graph);
   const application = new PlannedApplication(graph, applicationId);
   const parts = singleTask ? [{ id: 0, nodes: [...graph.nodes.values()] }] : subtopologiesOf(graph);
   const timePlan = timePlanOf(parts.flatMap(({ nodes }) => (nodes ? [nodes] : [])));
@@ -211,9 +209,9 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
       isOrdered: [...time.ordered].some((topic) => topic.name === name),
     })),
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),
+    checksKeyPlacement: graph.checksKeyPlacement,
     offsetResets: graph.offsetResets,
     unknownOptions: [...graph.unknownOptions],
-    sharedSessions,
     prepareSerdes: () => application.prepareSerdes(),
   };
 }

@@ -11,7 +11,7 @@ import type { SegmentedRecords } from "../stores/window-store";
  */
 export class FinalResults {
   /** The close time up to which windows were emitted. Java commits it under the store's name too. */
-  private readonly emitted: Mark;
+  readonly emitted: Mark;
   /** No window closes before this time has been passed. */
   private dueMs = Infinity;
 

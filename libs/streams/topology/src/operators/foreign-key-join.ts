@@ -68,7 +68,7 @@ export function sendSubscriptions(join: ForeignKeyJoin): Operator {
     const open = openIn(task);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;
-      if (left.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
+      if (left.isVersioned && !isLatest) return;
       if (newValue === null && oldValue === null) return;
       const oldKey = foreignKeyOfRow(join, oldValue, key);
       const newKey = foreignKeyOfRow(join, newValue, key);
@@ -140,14 +140,14 @@ export function respondToSubscriptions({ right, formats }: ForeignKeyJoin): Oper
  * Source: ForeignTableJoinProcessorSupplier.
  */
 export function notifySubscribers({ right, subscriptions, formats }: ForeignKeyJoin): Operator {
-  return ({ task, forward, label }) => {
+  return ({ task, forward }) => {
     const store = task.store(subscriptions);
     const primaryKeys = task.codec(formats.primaryKey);
     const foreignKeys = task.codec(formats.foreignKey);
     const values = task.codec(formats.rightValue);
     return (foreignKey, changed, timestampMs, headers) => {
       const { newValue, isLatest } = changed as Change;
-      if (right.isVersioned && !isLatest) return task.dropLate(label, timestampMs);
+      if (right.isVersioned && !isLatest) return;
       const prefix = prefixOf(foreignKeys, foreignKey);
       const foreignValue = values.bytes(newValue);
       const named = withForeignKey(headers, foreignKeys.bytes(foreignKey));

@@ -1,7 +1,6 @@
 // Aggregation in session windows. A record merges all sessions within the gap into one. Source: KStreamSessionWindowAggregate.
 import { synchronous } from "../errors";
 import type { Operator } from "../graph/step";
-import { advanceTime } from "../stores/definition";
 import type { SessionRecords } from "../stores/window-store";
 import type { Aggregator } from "./aggregate";
 import { openWindows, type WindowedAggregation } from "./time-aggregate";
@@ -14,13 +13,14 @@ interface SessionAggregation extends WindowedAggregation<SessionRecords> {
 
 export function sessionAggregate(
   aggregation: SessionAggregation,
-  { inactivityGapMs, graceMs }: SessionWindows,
+  windows: SessionWindows,
   merger: Aggregator,
 ): Operator {
   const { initializer, aggregator } = aggregation;
-  const closing = { closesAfterMs: 1, graceMs: graceMs + inactivityGapMs };
+  const { inactivityGapMs } = windows;
+  const closing = { closesAfterMs: 1, grace: windows, gapMs: inactivityGapMs };
   return (step) => {
-    const { writer, streamTime, finals } = openWindows(step, aggregation, closing);
+    const { writer, closeTime, finals } = openWindows(step, aggregation, closing);
     const { store } = writer;
     const { task, label } = step;
     // A closed session stays in the store for its retention. A final result cannot be retracted, so a session that absorbed
@@ -29,7 +29,7 @@ export function sessionAggregate(
     return (key, input, recordMs, headers) => {
       if (key === null) return task.dropNull(label, "key");
       const storeKey = store.keys.storeKey(key);
-      const closeMs = advanceTime(streamTime, recordMs, task) - closing.graceMs;
+      const closeMs = closeTime.advance(recordMs);
       try {
         const earliestEndMs = reopens ? recordMs - inactivityGapMs : Math.max(recordMs - inactivityGapMs, closeMs);
         const sessions = store.overlapping(storeKey, earliestEndMs, recordMs + inactivityGapMs);

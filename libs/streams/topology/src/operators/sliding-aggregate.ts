@@ -5,7 +5,6 @@ import { synchronous } from "../errors";
 import type { Operator, Step } from "../graph/step";
 import type { Header, StoreKey } from "../ports";
 import { windowed } from "../serdes/windowed";
-import { advanceTime } from "../stores/definition";
 import { timestampOf } from "../stores/layout";
 import type { WindowRecords } from "../stores/window-store";
 import { openWindows, type WindowedAggregation } from "./time-aggregate";
@@ -35,18 +34,18 @@ class SlidingAggregate {
   constructor(
     private readonly step: Step,
     private readonly aggregation: WindowedAggregation<WindowRecords>,
-    private readonly definition: SlidingWindows,
+    definition: SlidingWindows,
   ) {
     this.sizeMs = definition.timeDifferenceMs;
-    this.windows = openWindows(step, aggregation, { closesAfterMs: this.sizeMs + 1, graceMs: definition.graceMs });
+    this.windows = openWindows(step, aggregation, { closesAfterMs: this.sizeMs + 1, grace: definition });
   }
 
   process(key: unknown, value: unknown, timeMs: number, headers: readonly Header[]): void {
-    const { writer, streamTime, finals } = this.windows;
+    const { writer, closeTime, finals } = this.windows;
     const { task, label } = this.step;
     if (key === null || value === null) return task.dropNull(label, key === null ? "key" : "value");
     const input = { key, storeKey: writer.store.keys.storeKey(key), value, timeMs, headers };
-    this.closeMs = advanceTime(streamTime, timeMs, task) - this.definition.graceMs;
+    this.closeMs = closeTime.advance(timeMs);
     if (timeMs + this.sizeMs < this.closeMs) return task.dropLate(label, timeMs);
     const existing = writer.store
       .fetch(input.storeKey, timeMs - 2 * this.sizeMs, timeMs + 1)

@@ -3,10 +3,11 @@
 import { synchronous } from "../errors";
 import type { Operator, Step, TaskContext } from "../graph/step";
 import type { Header } from "../ports";
-import { advanceTime, NO_HEADERS, type StoreDefinition } from "../stores/definition";
+import { NO_HEADERS, type StoreDefinition } from "../stores/definition";
 import type { InternalRecords } from "../stores/key-value-store";
 import { valueOf } from "../stores/layout";
 import type { WindowRecords } from "../stores/window-store";
+import { CloseTime } from "./close-time";
 import type { Joiner } from "./stateless";
 import { UnmatchedRecords } from "./unmatched-records";
 import type { JoinWindows } from "./windows";
@@ -61,18 +62,20 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
       const other = task.store(isLeft ? join.right : join.left);
       const unmatched = task.shared(openUnmatched);
       const streamTime = task.mark(`${join.left.name}#time`, -1);
+      const closeTime = new CloseTime(task, `${join.left.name}#closed`, streamTime, { grace: windows });
       const isOuter = isLeft ? join.keepsUnmatchedLeft : join.keepsUnmatchedRight;
       const beforeMs = isLeft ? windows.beforeMs : windows.afterMs;
       const afterMs = isLeft ? windows.afterMs : windows.beforeMs;
       const combine: Joiner = isLeft ? joiner : (value, partner, key) => joiner(partner, value, key);
-      const advance = (timeMs: number, headers = NO_HEADERS): void => {
-        advanceTime(streamTime, timeMs, task);
+      const advance = (timeMs: number, headers = NO_HEADERS): number => {
+        const closeMs = closeTime.advance(timeMs);
         if (task.usesWatermarks && unmatched?.isDue(isLeft, streamTime.value))
           emitClosed(step, streamTime.value, headers);
+        return closeMs;
       };
       step.onWatermark({ time: streamTime, holdsResults: () => unmatched?.isEmpty === false, advance });
       return (key, value, timestampMs, headers) => {
-        advance(timestampMs, headers);
+        const closeMs = advance(timestampMs, headers);
         if (value === null || (key === null && !isOuter))
           return task.dropNull(step.label, value === null ? "value" : "key");
         if (key === null) return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
@@ -81,7 +84,7 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
         const storeKey = other.keys.storeKey(key);
         const toMs = Math.max(0, timestampMs + afterMs);
         // As in Java, a late record is still joined with the partners that have not expired.
-        if (toMs + windows.graceMs < streamTime.value) task.dropLate(step.label, timestampMs);
+        if (toMs < closeMs) task.dropLate(step.label, timestampMs);
         const partners = other.search(storeKey, timestampMs - beforeMs, toMs);
         for (let i = 0; i < partners.length; i++) {
           const { 0: id, 1: stored } = partners[i]!;
@@ -91,7 +94,8 @@ export function streamJoin(join: StreamJoin): readonly [Operator, Operator] {
           forward(key, joined, Math.max(timestampMs, partnerMs), headers);
         }
         if (!isOuter || partners.length > 0) return;
-        if (!unmatched || toMs < streamTime.value)
+        // Java does not wait for the grace period of a record that is out of order, although its partner can still come.
+        if (!unmatched || toMs < (task.usesWatermarks ? closeMs : streamTime.value))
           return forward(key, synchronous(combine(value, null, key)), timestampMs, headers);
         const data = own.values.bytes(value);
         if (data) unmatched.add({ key: storeKey, isLeft, timestampMs, data });

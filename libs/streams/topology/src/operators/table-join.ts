@@ -30,14 +30,14 @@ export interface TableJoinSide {
 }
 
 export function tableJoinSide({ row, other, isOuter, isInner, isVersioned, oldValues }: TableJoinSide): Operator {
-  return ({ task, forward, label }) => {
+  return ({ task, forward }) => {
     // An old value must be the row that was last forwarded. If both sides have cached updates, each must therefore see the other as
     // it was last flushed, or a later aggregation counts the row twice, as it does in Java (KAFKA-4609).
     const lookup = other.open(task, oldValues.areSent);
     const flushed = other.open(task, true);
     return (key, changed, timestampMs, headers) => {
       const { newValue, oldValue, isLatest } = changed as Change;
-      if (isVersioned && !isLatest) return task.dropLate(label, timestampMs);
+      if (isVersioned && !isLatest) return;
       // If both sides have deleted a key since the last flush, neither finds the other, but the row must still be deleted.
       const found = lookup(key) ?? (isInner && newValue === null ? flushed(key) : null);
       const isAbsentBeforeAndAfter = newValue === null && oldValue === null;

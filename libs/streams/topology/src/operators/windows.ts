@@ -1,42 +1,61 @@
 import { integerAtLeast, TopologyError } from "../errors";
 import { createdBy } from "../unknown-options";
 
+export interface GracePeriod {
+  readonly graceMs: number;
+  /** Whether the application has left `graceMs` out. */
+  readonly hasDefaultGrace: boolean;
+}
+
 /** Windows of a fixed size, aligned to the epoch. They include their start and exclude their end. */
-export interface TimeWindows {
+export interface TimeWindows extends GracePeriod {
   readonly kind: "time";
   readonly sizeMs: number;
   readonly advanceMs: number;
-  readonly graceMs: number;
 }
 
 /** One window for each distinct set of records that are at most a time difference apart (KIP-450). */
-export interface SlidingWindows {
+export interface SlidingWindows extends GracePeriod {
   readonly kind: "sliding";
   readonly timeDifferenceMs: number;
-  readonly graceMs: number;
 }
 
 /** Periods of activity of a key, which end at a gap without records. */
-export interface SessionWindows {
+export interface SessionWindows extends GracePeriod {
   readonly kind: "session";
   readonly inactivityGapMs: number;
-  readonly graceMs: number;
 }
 
 /** A record of the other stream joins if it is at most `beforeMs` earlier or `afterMs` later than a record of this stream. */
-export interface JoinWindows {
+export interface JoinWindows extends GracePeriod {
   readonly kind: "join";
   readonly beforeMs: number;
   readonly afterMs: number;
-  readonly graceMs: number;
 }
 
-/** How long after its end a window accepts out-of-order records, in stream time; 0 by default. Later records are dropped and counted. */
 export interface Grace {
+  /**
+   * How long after its end a window accepts out-of-order records, in stream time. Final results and the unmatched records of a
+   * join wait this long, so they require it. Otherwise the default is 24 hours, or less if the store's `retentionMs` is too short for that.
+   */
   readonly graceMs?: number;
 }
 
-const graceOf = ({ graceMs = 0 }: Grace) => integerAtLeast(0, "graceMs", graceMs);
+/** It delays no result, and costs only the space for a day's windows. */
+const GRACE_MS_DEFAULT = 86_400_000;
+
+function graceOf({ graceMs }: Grace): GracePeriod {
+  if (graceMs === undefined) return { graceMs: GRACE_MS_DEFAULT, hasDefaultGrace: true };
+  return { graceMs: integerAtLeast(0, "graceMs", graceMs), hasDefaultGrace: false };
+}
+
+/** No default suits a step that waits for its windows to close: a long one would hold its results back, and a short one drop records. */
+export function missingGrace(subject: string): TopologyError {
+  return new TopologyError(
+    `${subject} when a window closes, so its windows need graceMs: the time to wait for records that are out of order. ` +
+      "A longer time delays the results, and a shorter one drops more records. Add graceMs: 10_000, for example.",
+  );
+}
 
 /** Creates tumbling windows, or hopping windows if `advanceMs` is less than `sizeMs`. */
 export const TimeWindows = {
@@ -44,7 +63,7 @@ export const TimeWindows = {
     const sizeMs = integerAtLeast(1, "sizeMs", options.sizeMs);
     const advanceMs = integerAtLeast(1, "advanceMs", options.advanceMs ?? sizeMs);
     if (advanceMs > sizeMs) throw new TopologyError(`advanceMs (${advanceMs}) must not exceed sizeMs (${sizeMs}).`);
-    const windows = { kind: "time", sizeMs, advanceMs, graceMs: graceOf(options) } as const;
+    const windows = { kind: "time", sizeMs, advanceMs, ...graceOf(options) } as const;
     return createdBy("TimeWindows.of", options, { sizeMs: 1, advanceMs: 1, graceMs: 1 }, windows);
   },
 } as const;
@@ -53,7 +72,7 @@ export const TimeWindows = {
 export const SlidingWindows = {
   of(options: Grace & { readonly timeDifferenceMs: number }): SlidingWindows {
     const timeDifferenceMs = integerAtLeast(1, "timeDifferenceMs", options.timeDifferenceMs);
-    const windows = { kind: "sliding", timeDifferenceMs, graceMs: graceOf(options) } as const;
+    const windows = { kind: "sliding", timeDifferenceMs, ...graceOf(options) } as const;
     return createdBy("SlidingWindows.of", options, { timeDifferenceMs: 1, graceMs: 1 }, windows);
   },
 } as const;
@@ -62,7 +81,7 @@ export const SlidingWindows = {
 export const SessionWindows = {
   of(options: Grace & { readonly inactivityGapMs: number }): SessionWindows {
     const inactivityGapMs = integerAtLeast(0, "inactivityGapMs", options.inactivityGapMs);
-    const windows = { kind: "session", inactivityGapMs, graceMs: graceOf(options) } as const;
+    const windows = { kind: "session", inactivityGapMs, ...graceOf(options) } as const;
     return createdBy("SessionWindows.of", options, { inactivityGapMs: 1, graceMs: 1 }, windows);
   },
 } as const;
@@ -79,7 +98,7 @@ export const JoinWindows = {
     const { timeDifferenceMs, beforeMs = timeDifferenceMs!, afterMs = timeDifferenceMs! } = options;
     integerAtLeast(0, "The sum of beforeMs and afterMs", beforeMs + afterMs);
     integerAtLeast(-afterMs, "beforeMs", beforeMs);
-    const windows = { kind: "join", beforeMs, afterMs, graceMs: graceOf(options) } as const;
+    const windows = { kind: "join", beforeMs, afterMs, ...graceOf(options) } as const;
     return createdBy("JoinWindows.of", options, { timeDifferenceMs: 1, beforeMs: 1, afterMs: 1, graceMs: 1 }, windows);
   },
 } as const;

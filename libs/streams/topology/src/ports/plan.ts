@@ -15,12 +15,12 @@ export interface TopologyPlan {
   readonly repartitionTopics: readonly RepartitionTopic[];
   /** The topics of each group must have the same number of partitions. */
   readonly copartitionGroups: readonly (readonly string[])[];
+  /** Whether the host must stop if the topics of a group have their keys in different partitions. */
+  readonly checksKeyPlacement: boolean;
   /** The reset policies of the sources that have their own, by topic. */
   readonly offsetResets: ReadonlyMap<string, OffsetReset>;
   /** A message for each option of a step that has no effect. */
   readonly unknownOptions: readonly string[];
-  /** A message for each session aggregation that has readers of both its updates and its final results. */
-  readonly sharedSessions?: readonly string[];
   /** Makes serdes that depend on a schema registry synchronous. The runtime awaits all results before it processes records. */
   prepareSerdes(): readonly PromiseLike<unknown>[];
 }

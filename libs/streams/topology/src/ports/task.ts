@@ -113,10 +113,11 @@ export interface TaskOptions {
   readonly outputWriters?: number | undefined;
   /** About how much of an ordered topic may wait in memory. */
   readonly mergedBytesMax?: number | undefined;
-  /** A timestamp that is further in the future does not advance stream time. No limit by default, as in Java. */
+  /**
+   * A timestamp that is further in the future does not advance stream time, and a nearer one advances the watermark only as far as
+   * the clock has come. No limit by default, as in Java.
+   */
   readonly futureMsMax?: number | undefined;
-  /** Whether a timestamp within `futureMsMax` advances the watermark only as far as the clock has come. */
-  readonly waitsForClock?: boolean | undefined;
   /** Whether later records have shown that this one's timestamp is ahead of time, for a host that adds one record at a time. */
   readonly hasWrongClock?: (() => boolean) | undefined;
   /**

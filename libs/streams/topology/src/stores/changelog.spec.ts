@@ -38,7 +38,7 @@ test("every kind of store is restored from its dump", () => {
     .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 1000 }), { emit: "onWindowClose" })
     .count({ name: "windows" });
   grouped.windowedBy(SessionWindows.of({ inactivityGapMs: 5, graceMs: 1000 })).count({ name: "sessions" });
-  stream.join(stream, (a) => a, { name: "pairs", window: JoinWindows.of({ timeDifferenceMs: 1000 }) });
+  stream.join(stream, (a) => a, { name: "pairs", window: JoinWindows.of({ timeDifferenceMs: 1000, graceMs: 0 }) });
   stream.toTable({ name: "versions", historyRetentionMs: 10 });
   const harness = new Harness(builder);
   for (const [key, ms] of [
@@ -65,7 +65,7 @@ test("a changelog with a retention of the application's choice is left to the br
   const windows = builder
     .stream("in", strings)
     .groupByKey()
-    .windowedBy(TimeWindows.of({ sizeMs: 10 }));
+    .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 0 }));
   windows.count({ name: "counts", logging: { "retention.ms": "5000" } });
   expect(storesOf(builder)).toMatchObject([
     { changelogKeptMs: undefined, changelog: { configs: { "retention.ms": "5000" } } },

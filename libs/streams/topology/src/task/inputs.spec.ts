@@ -44,7 +44,7 @@ it("a window sees each update of a table in a backlog", () => {
     .table("in", { name: "latest", ...strings })
     .toStream()
     .groupByKey()
-    .windowedBy(TimeWindows.of({ sizeMs: 10 }))
+    .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 0 }))
     .count({ name: "updates" })
     .toStream()
     .map(({ window }, count) => [String(window.startMs), String(count)])

@@ -36,7 +36,6 @@ export function openInputs(
 ): OpenInputs {
   const { futureMsMax = Infinity, mergedBytesMax: bytesMax = MERGED_BYTES_MAX, idleMsMax } = options;
   const doubtsClocks = futureMsMax < Infinity && (isTimed || options.outputWriters !== undefined);
-  const waitMsMax = options.waitsForClock ? futureMsMax : -Infinity;
   const readings = new Map<string, InputPartition[]>();
   // A lane needs the partitions of the lanes that lead it, so those are created first.
   const lanes = feeds.toReversed().map((lane) => {
@@ -87,7 +86,9 @@ export function openInputs(
       const time = new SourceTime(
         saved.timeMs,
         saved.doubtedMs,
-        doubtsClocks && task.usesWatermarks && !(isSingleTask && isInternal) ? { onWrong, waitMsMax } : undefined,
+        doubtsClocks && task.usesWatermarks && !(isSingleTask && isInternal)
+          ? { onWrong, waitMsMax: futureMsMax }
+          : undefined,
       );
       const partition = new InputPartition(topic, createQueue, time, merging);
       partition.reachedMs = saved.reachedMs ?? -1;

@@ -107,7 +107,7 @@ it("never skips a record because its store has failed", () => {
 });
 
 it("emits the unmatched records of an outer join after a restart", () => {
-  const options = { name: "j", window: JoinWindows.of({ timeDifferenceMs: 5 }) };
+  const options = { name: "j", window: JoinWindows.of({ timeDifferenceMs: 5, graceMs: 0 }) };
   const harness = harnessOf((builder) =>
     builder.stream("a", strings).outerJoin(builder.stream("b", strings), show, options).to("out", strings),
   );
@@ -137,7 +137,7 @@ it("deletes expired windows and versions, also during restoration", () => {
     const stream = builder.stream("a", strings);
     stream
       .groupByKey()
-      .windowedBy(TimeWindows.of({ sizeMs: 10_000 }))
+      .windowedBy(TimeWindows.of({ sizeMs: 10_000, graceMs: 0 }))
       .count({ name: "windows" });
     stream.toTable({ name: "versions", historyRetentionMs: 30_000 });
   });

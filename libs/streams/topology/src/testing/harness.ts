@@ -82,13 +82,13 @@ export class Harness {
   }
 
   /** Continues with a new task. By default, it has the committed offsets, and its stores are restored from the changelogs. */
-  restart({ keepsOffsets = true, keepsStores = false } = {}): void {
+  restart({ keepsOffsets = true, keepsStores = false, positions = this.task.positions() } = {}): void {
     if (!keepsStores) {
       this.stores.clear();
       for (const { name, changelog, restore } of this.plan.stores)
         restore(this.store(name), this.topics.get(changelog!.name) ?? []);
     }
-    this.task = this.createTask(keepsOffsets ? this.task.positions() : []);
+    this.task = this.createTask(keepsOffsets ? positions : []);
   }
 
   /** As `key=value@timestamp`. */

@@ -25,7 +25,7 @@ class Reader {
       .repartition({ name: "moved" })
       .peek((_key, value) => void this.seen.push(Number(value)))
       .groupByKey()
-      .windowedBy(TimeWindows.of({ sizeMs: 10 }))
+      .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 0 }))
       .count({ name: "counts" });
     this.plan = builder.build().plan("app");
     this.start([{ topic: TOPIC, offset: 0, metadata: "" }]);
@@ -192,7 +192,7 @@ describe("a task after a repartition", () => {
     builder
       .stream("in", strings)
       .groupBy((_key, value) => value, strings)
-      .windowedBy(TimeWindows.of({ sizeMs: 10 }), { emit: "onWindowClose" })
+      .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 0 }), { emit: "onWindowClose" })
       .count({ name: "counts" });
     const { subtopologies } = builder.build().plan("app");
     expect(subtopologies.map(({ lanes }) => lanes[0]!.inputs[0]!.releasesResults)).toEqual([false, true]);

@@ -15,7 +15,7 @@ function counting(
   const builder = new StreamsBuilder();
   steps(builder.stream("in", strings), builder)
     .groupByKey(strings)
-    .windowedBy(TimeWindows.of({ sizeMs: 10 }), { emit: "onWindowClose" })
+    .windowedBy(TimeWindows.of({ sizeMs: 10, graceMs: 0 }), { emit: "onWindowClose" })
     .count({ name: "counts" })
     .toStream()
     .map(({ window }, count) => [String(window.startMs), String(count)])
@@ -65,7 +65,7 @@ it("is not advanced by the table of a lookup", () => {
 });
 
 it("is held back by an outer join for exactly its window", () => {
-  const window = JoinWindows.of({ timeDifferenceMs: 50 });
+  const window = JoinWindows.of({ timeDifferenceMs: 50, graceMs: 0 });
   const harness = counting((input, builder) =>
     input.leftJoin(builder.stream("b", strings), (value) => value, { name: "pairs", window }),
   );
@@ -83,7 +83,7 @@ it("suppresses a sliding window until all records at its end have come", () => {
   builder
     .stream("in", strings)
     .groupByKey()
-    .windowedBy(SlidingWindows.of({ timeDifferenceMs: 10 }))
+    .windowedBy(SlidingWindows.of({ timeDifferenceMs: 10, graceMs: 0 }))
     .count({ name: "counts" })
     .suppress({ name: "final", untilWindowCloses: true })
     .toStream()
@@ -106,20 +106,20 @@ describe("a timestamp that is three minutes ahead", () => {
     expect(harness.table()).toEqual({ 0: "5" });
   });
 
-  it("closes windows if nothing does, also after a restart", () => {
+  it("lets the clock close windows if nothing does, also after a restart", () => {
     const harness = start();
     pipe(harness, 1, 180_000);
     harness.restart();
     pipe(harness);
     expect(harness.table()).toEqual({});
-    harness.nowMs = harness.task.nextDeadlineMs();
+    harness.nowMs = harness.task.nextDeadlineMs() + 10;
     pipe(harness);
     expect(harness.table()).toEqual({ 0: "1" });
   });
 
-  it("with waitsForClock, closes a window only when the clock has passed it", () => {
+  it("closes a window only when the clock has passed it", () => {
     const onAhead = jest.fn();
-    const harness = counting((input) => input, { futureMsMax: 300_000, waitsForClock: true, idleMsMax: 0, onAhead });
+    const harness = counting((input) => input, { futureMsMax: 300_000, idleMsMax: 0, onAhead });
     pipe(harness, 1, 180_000);
     for (harness.nowMs of [12_000, 60_000]) {
       pipe(harness);
@@ -133,7 +133,7 @@ describe("a timestamp that is three minutes ahead", () => {
   });
 
   it("closes windows early as a step of a simulation", () => {
-    const harness = counting((input) => input, { futureMsMax: 300_000, waitsForClock: true, idleMsMax: 0 });
+    const harness = counting((input) => input, { futureMsMax: 300_000, idleMsMax: 0 });
     pipe(harness, 180_000, 360_000);
     harness.nowMs = 5000;
     pipe(harness);

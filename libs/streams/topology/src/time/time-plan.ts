@@ -15,7 +15,7 @@ export interface TimePlan {
   readonly eagerStores: ReadonlySet<StoreDefinition>;
   /** The subtopologies that use time, or that write to an ordered topic. */
   readonly timed: ReadonlySet<Part>;
-  /** The longest grace period; undefined without windows. */
+  /** The longest grace period that the application has set; undefined without windows. */
   readonly graceMsMax: number | undefined;
 }
 
@@ -62,7 +62,8 @@ export function timePlanOf(parts: readonly Part[]): TimePlan {
     }
   }
   for (const { mergesWriters, parents } of parts.flat()) if (mergesWriters) ordered.add(parents[0]!.source!.topics[0]!);
-  const graces = parts.flat().flatMap(({ time }) => time?.graceMs ?? []);
+  // A default grace period says nothing about the disorder of the input, so it must not hide a wrong clock from other windows.
+  const graces = parts.flat().flatMap(({ time }) => (time?.hasDefaultGrace ? 0 : (time?.graceMs ?? [])));
   return {
     ordered,
     cyclic,

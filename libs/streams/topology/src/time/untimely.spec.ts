@@ -10,7 +10,7 @@ function counting(options: Partial<TaskOptions>, advanceMs = 10): Harness {
   builder
     .stream("in", { ...strings, timestamp: ({ value }) => Number(value) })
     .groupByKey()
-    .windowedBy(TimeWindows.of({ sizeMs: 10, advanceMs }))
+    .windowedBy(TimeWindows.of({ sizeMs: 10, advanceMs, graceMs: 0 }))
     .count({ name: "counts" })
     .toStream()
     .map(({ window }, count) => [String(window.startMs), String(count)])

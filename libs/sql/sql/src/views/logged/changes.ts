@@ -17,6 +17,7 @@ import {
   storeIn,
   Stores,
   StreamsBuilder,
+  withOwnKeyChecks,
 } from "@moldau/topology";
 import { idOf } from "../../analysis/inputs";
 import type { Source } from "../../catalog";
@@ -96,7 +97,7 @@ const flushesOfTask = (): (() => boolean)[] => [];
 
 /** The topology of a view under construction. Stored views depend on the names of its stores and topics, and so on the order of calls. */
 export class ViewSteps {
-  readonly builder: StreamsBuilder = new StreamsBuilder();
+  readonly builder: StreamsBuilder = withOwnKeyChecks(new StreamsBuilder());
   readonly partitions: number;
   /** Whether all steps run in the task that reads the sources. */
   readonly followsCommits: boolean;
