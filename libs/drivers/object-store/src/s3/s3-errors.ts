@@ -15,6 +15,8 @@ export interface S3Failure {
 }
 
 const MESSAGE_LENGTH_MAX = 300;
+/** S3 passes on the throttling of KMS with status 400, and other stores have codes of their own. Source: AWS SDKs, "Retry behavior". */
+const THROTTLING = /Throttl|^(Request|Bandwidth)LimitExceeded$|^TooManyRequests/;
 /** The digest errors mean that the body was damaged in transit. */
 const TRANSIENT_CODES = [
   "InternalError",
@@ -58,7 +60,7 @@ export function failureOf(method: string, { status, headers, body }: HttpRespons
 }
 
 export function isTransient({ status, code }: S3Failure): boolean {
-  return isTransientStatus(status) || TRANSIENT_CODES.includes(code);
+  return isTransientStatus(status) || TRANSIENT_CODES.includes(code) || THROTTLING.test(code);
 }
 
 export function rejectsCredentials({ code }: S3Failure): boolean {

@@ -46,6 +46,8 @@ describe("retries", () => {
     ["503", () => s3Error(503, "SlowDown")],
     ["429 without a body", () => ({ status: 429 })],
     ["400 RequestTimeout", () => s3Error(400, "RequestTimeout")],
+    ["400 ThrottlingException", () => s3Error(400, "ThrottlingException")],
+    ["400 KMS.ThrottlingException", () => s3Error(400, "KMS.ThrottlingException")],
     ["a cut body", cutBody],
     ["a closed connection", loseResponse],
     ["a stall", stall],
