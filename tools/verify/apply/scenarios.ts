@@ -68,15 +68,15 @@ export function testKafkaResources(project: Project): void {
       'name: billing, annotations: { strimzi.io/pause-reconciliation: "true" } }',
     );
     project.edit("billing.yaml", "Read, Describe", "Read");
-    await project.apply("--prune", /No changes/);
+    await project.apply("--owner default --prune", /No changes/);
     project.remove("billing.yaml", "user.yaml");
     await project.apply("", /No changes/);
     topic({ replicas: 1 });
     assert.match(
-      await project.apply("--prune", /topic invoices: its records are deleted/, 1),
+      await project.apply("--owner default --prune", /topic invoices: its records are deleted/, 1),
       /events: with fewer replicas/,
     );
-    await project.apply("--prune --allow-data-loss", /deleted topic invoices/);
+    await project.apply("--owner default --prune --allow-data-loss", /deleted topic invoices/);
     const exported = await project.assertSettled();
     assert.match(exported, /dlq.invoices[^]*name: manual/);
     assert.doesNotMatch(exported, /KafkaQu|KafkaGroup|name: (ada|billing|orders|invoices)/);
@@ -129,11 +129,11 @@ export function testServiceResources(project: Project, sinkUrl: () => string): v
 
   test("they are pruned in dependency order", async () => {
     project.remove("orders.yaml", "orders.sql", "a.sql", "sink.yaml");
-    await project.apply("--prune --allow-data-loss", /Applied 10 changes/);
+    await project.apply("--owner default --prune --allow-data-loss", /Applied 10 changes/);
     assert.doesNotMatch(await project.assertSettled(), /KafkaConnector|STREAM ORDERS|name: customer/);
   });
 
-  test("--keep-recreated spares a user, an ACL and a connector that the owner did not create", async () => {
+  test("--prune spares a user, an ACL and a connector that the owner did not create", async () => {
     const authentication = { type: "scram-sha-512", password: { valueFrom: { env: "PASSWORD" } } };
     const authorization = { type: "simple", acls: [{ resource: { type: "topic", name: "t" }, operations: ["Read"] }] };
     const config = { "kafka.topic": "events", quickstart: "users" };
@@ -155,8 +155,8 @@ export function testServiceResources(project: Project, sinkUrl: () => string): v
       "name=kept\nconnector.class=DatagenConnector\nkafka.topic=events\nquickstart=users\niterations=1",
     );
     await project.run("connect create files/kept.properties");
-    await project.run("diff -f files --prune", /(kept.*--keep-recreated would spare it[^]*){3}6 to delete/, 1);
-    assert.doesNotMatch(await project.apply("--prune --keep-recreated", /Applied 3 changes/), /^deleted .*kept/m);
+    await project.run("diff -f files --owner default --prune", /3 to delete/, 1);
+    assert.doesNotMatch(await project.apply("--owner default --prune", /Applied 3 changes/), /^deleted .*kept/m);
   });
 
   test("a new field reaches declared SQL, and a table's declared topic is compacted", async () => {

@@ -25,7 +25,7 @@ export type ClientName = Service | keyof typeof PARTS;
 export const CLIENTS: readonly ClientName[] = [...SERVICES, ...APPLICATIONS];
 
 export const FORMER_WORKER = "former-connect";
-export const FILES = ["-f", "resources", "--secrets", "secrets", "--prune"];
+export const FILES = ["-f", "resources", "--secrets", "secrets", "--owner", "default", "--prune"];
 
 export class Shop {
   user: User = { username: "shop", password: "shop-secret" };

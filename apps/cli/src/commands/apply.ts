@@ -20,9 +20,11 @@ const withFiles = (command: Command): Command =>
         "YAML, JSON and SQL files, or folders with them; - is standard input",
         collect,
       )
-      .option("--owner <name>", "who the resources belong to; use one name for each set of files", "default")
-      .option("--prune", "include the deletion of this owner's resources that the files no longer declare")
-      .option("--keep-recreated", "do not prune users, ACLs and connectors that were recreated or changed by hand")
+      .option("--owner <name>", "who the resources belong to; use one name for each set of files (default: default)")
+      .option(
+        "--prune",
+        "include the deletion of this owner's resources that the files no longer declare; needs --owner",
+      )
       .option(
         "--exact",
         "include the removal of settings and permissions that were added to declared resources by hand",

@@ -116,7 +116,7 @@ it("applies, compares, exports and prunes the platform's offers", async () => {
   expect(await copy.apply("root", exported.slice("0 ".length))).toMatch(/^0 /);
   expect(await copy.states()).toEqual([ALL[0], ALL[1], "orders billing sales revoked"]);
 
-  expect(await site.apply("root", TOPICS + TENANTS, " --prune")).toMatch(/^0 /);
+  expect(await site.apply("root", TOPICS + TENANTS, " --owner default --prune")).toMatch(/^0 /);
   expect(await site.states()).toEqual([]);
 });
 

@@ -182,7 +182,7 @@ it("applies, compares and prunes them", async () => {
   expect((await apply(origin, longer)).output).toMatch(/files.yaml:5: topic shop.orders: .*Policy 'short'/);
   expect((await apply(origin, FILES.replace("  limits:", "  prefix: s.\n  limits:"))).output).toMatch(/cannot change/);
   const loosened = longer.replace("max: 86400000", "max: 90000000").replace(", { name: eve }", "");
-  expect(await apply(origin, loosened, " --prune")).toMatchObject({ status: 0 });
+  expect(await apply(origin, loosened, " --owner default --prune")).toMatchObject({ status: 0 });
   expect((await tenancyOf(origin)).tenants).toMatchObject([
     {
       limits: { partitions: 10, storedBytes: 5e9 },

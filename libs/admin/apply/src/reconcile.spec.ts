@@ -43,7 +43,8 @@ class MemoryCluster {
       owner = "ours",
       prune = true,
       exact = false,
-      keepRecreated = undefined as boolean | undefined,
+      prunesRewritten = false,
+      isOwnerShared = false,
       keepGoing = false,
       stopAt = Infinity,
       consents = ["data-loss"] as Consent[],
@@ -102,7 +103,15 @@ class MemoryCluster {
       timeoutMs: 0,
     };
     const failures = keepGoing ? new Failures() : undefined;
-    const plan = await planChanges(files, target, { owner, prune, exact, keepRecreated, warn, failures });
+    const plan = await planChanges(files, target, {
+      owner,
+      prune,
+      exact,
+      prunesRewritten,
+      isOwnerShared,
+      warn,
+      failures,
+    });
     await checkChanges(plan, target, consents, failures);
     await executeChanges(plan, target, { warn, failures });
     return plan;
@@ -319,21 +328,27 @@ test("a query that was recreated by hand is not pruned", async () => {
   expect([...cluster.resources.keys()]).toEqual(["sql B"]);
 });
 
-test("a recreated connector is pruned with a warning, or spared with --keep-recreated until it is applied again", async () => {
+test("a recreated connector is spared until it is applied again", async () => {
   const cluster = new MemoryCluster();
   const files = ["connector a", "connector b"].map((key) => resource(key));
   for (const each of files) cluster.resources.set(keyOf(each), { fields: {}, revision: "1" });
   await cluster.apply(files);
   cluster.resources.get("connector b")!.revision = "2";
-  expect((await cluster.apply(files)).changes).toEqual([]);
-  const pruned = async (keepRecreated?: boolean) =>
-    (await cluster.copy().apply([], { keepRecreated })).changes.map(
+  const pruned = async (prunesRewritten = false) =>
+    (await cluster.copy().apply([], { prunesRewritten })).changes.map(
       ({ action, name, warning }) => `${action} ${name}${warning ? "!" : ""}`,
     );
-  expect(await pruned()).toEqual(["delete b!", "delete a"]);
-  expect(await pruned(true)).toEqual(["forget b!", "delete a"]);
-  await cluster.apply(files, { keepRecreated: true });
+  expect(await pruned()).toEqual(["forget b!", "delete a"]);
   expect(await pruned(true)).toEqual(["delete b", "delete a"]);
+  await cluster.apply(files);
+  expect(await pruned()).toEqual(["delete b", "delete a"]);
+});
+
+test("files without an owner do not prune those of another folder", async () => {
+  const cluster = new MemoryCluster();
+  await cluster.apply([resource("user shop")], { isOwnerShared: true });
+  await expect(cluster.apply([resource("user bank")], { isOwnerShared: true })).rejects.toThrow("--owner");
+  expect([...cluster.resources.keys()]).toEqual(["user shop"]);
 });
 
 test("with --keep-going, an invalid resource stops only deletions and what may depend on it", async () => {

@@ -21,7 +21,7 @@ import { about, ApplyError, type Failures, Problems, type Warn } from "./problem
 
 export type PlanOptions = Pick<
   PlanInput,
-  "owner" | "paused" | "prune" | "keepRecreated" | "exact" | "takeOver" | "restoresPasswords"
+  "owner" | "paused" | "prune" | "isOwnerShared" | "prunesRewritten" | "exact" | "takeOver" | "restoresPasswords"
 > & {
   readonly warn: Warn;
   readonly failures?: Failures | undefined;

@@ -162,7 +162,7 @@ describeUnless(!findPostgres() && "PostgreSQL is not installed")("captures", () 
 
     writeFileSync(join(folder, "capture.yaml"), "{ apiVersion: v1, kind: List, items: [] }");
     writeFileSync(join(folder, "views.sql"), `CREATE TYPE ${name} AS INT;`);
-    assert.match(await apply(0, "--prune", "--allow-data-loss"), /Applied 5 changes/);
+    assert.match(await apply(0, "--owner", "default", "--prune", "--allow-data-loss"), /Applied 5 changes/);
     assert.doesNotMatch(await sql("SHOW TABLES;"), /ORDERS|ITEMS|NOTES/);
   });
 });

@@ -17,9 +17,8 @@ import { changeData, extraText, planText, retainedText } from "./plan-view";
 
 export interface ApplyFlags extends ServiceFlags {
   readonly file: readonly string[];
-  readonly owner: string;
+  readonly owner?: string;
   readonly prune?: boolean;
-  readonly keepRecreated?: boolean;
   readonly exact?: boolean;
   readonly keepGoing?: boolean;
   readonly takeOver?: boolean;
@@ -116,8 +115,9 @@ async function withPlan(session: Session, flags: ApplyFlags, use: (run: Run) => 
     );
     if (flags.prune && resources.length === 0)
       throw new ApplyError(["the input declares no resources, so --prune would delete everything"]);
+    const ownership = { owner: flags.owner ?? "default", isOwnerShared: flags.owner === undefined };
     const planAgain = () =>
-      planChanges(resources, connection, { ...flags, paused: declarations.paused, warn, failures });
+      planChanges(resources, connection, { ...flags, ...ownership, paused: declarations.paused, warn, failures });
     const plan = await planAgain();
     if (plan.retained.length > 0) warn(retainedText(plan));
     for (const extra of plan.extras) warn(extraText(extra));

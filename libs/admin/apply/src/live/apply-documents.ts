@@ -115,7 +115,7 @@ export async function applyDocuments(
       paused,
       failures,
       prune: !options.retains,
-      keepRecreated: false,
+      prunesRewritten: true,
       takeOver: true,
       restoresPasswords: true,
     });

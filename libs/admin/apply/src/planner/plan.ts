@@ -33,11 +33,10 @@ export interface PlanInput {
   /** Also removes the extras: settings and access that the files do not declare (see extras.ts). */
   readonly exact?: boolean | undefined;
   readonly prune?: boolean | undefined;
-  /**
-   * Whether pruning spares a resource whose revision has changed, although its access then remains. If this is undefined, pruning
-   * deletes such a resource and warns.
-   */
-  readonly keepRecreated?: boolean | undefined;
+  /** No owner was named. Other sets of files may then have the same one, so pruning cannot tell their resources from its own. */
+  readonly isOwnerShared?: boolean | undefined;
+  /** Prunes a resource although its revision has changed. An operator does, because it reverts all changes by hand. */
+  readonly prunesRewritten?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
   /** Writes a user's password again if it has another revision than the one that was applied. */
   readonly restoresPasswords?: boolean | undefined;
@@ -55,6 +54,9 @@ export interface Plan {
 /** The key of the difference that stands for a changed secret. It has no values. */
 export const SECRET = "(secret)";
 
+const SHARED_OWNER =
+  "other files that were applied without --owner may declare it; pass --owner default if there are none, or else apply each set of files with --owner NAME --take-over";
+
 export function plan(input: PlanInput): Plan {
   const { prune, exact, attached = [], observed } = input;
   const undeclared = undeclaredOf(input);
@@ -67,9 +69,13 @@ export function plan(input: PlanInput): Plan {
     owner: input.owner,
     keys: Object.keys(observed.get(keyOf(each))?.fields ?? {}),
   }));
-  const removals = [...(prune ? undeclared : []), ...(exact ? unowned : [])].map((each) =>
-    removalOf(each, input, inUse),
-  );
+  const pruned = (prune ? undeclared : []).map((each) => removalOf(each, input, inUse));
+  const removals = [
+    ...pruned.map((each) =>
+      input.isOwnerShared && each.action === "delete" ? { ...each, obstacle: SHARED_OWNER } : each,
+    ),
+    ...(exact ? unowned : []).map((each) => removalOf(each, input, inUse)),
+  ];
   const settings = managed
     .map((declared) => ({
       type: declared.type,
@@ -141,10 +147,10 @@ function writeOf(declared: Resource, input: PlanInput): Change | undefined {
   };
 }
 
-/** Whether the record still identifies the observed resource. The revision counts only with `keepRecreated`. */
-function describesSameResource(record: Ownership, observed: Observed, { keepRecreated }: PlanInput): boolean {
+/** Whether the record still identifies the observed resource. The revision counts unless `prunesRewritten` is set. */
+function describesSameResource(record: Ownership, observed: Observed, { prunesRewritten }: PlanInput): boolean {
   if (differs("origin", record, observed)) return false;
-  return !keepRecreated || record.revision === observed.revision;
+  return prunesRewritten === true || record.revision === observed.revision;
 }
 
 function hazardsOf(
@@ -179,19 +185,14 @@ function removalOf(record: Ownership, input: PlanInput, inUse: ReadonlyMap<strin
       ...forget,
       warning: "not deleted, because it was recreated or its creation was never confirmed; delete it by hand",
     };
-  const isRewritten = differs("revision", record, observed);
-  if (isRewritten && input.keepRecreated)
-    return { ...forget, warning: "not deleted, because it was recreated or changed by hand" };
+  if (differs("revision", record, observed) && !input.prunesRewritten)
+    return { ...forget, warning: "not deleted, because it was recreated or changed by hand; delete it by hand" };
   if (type !== "quota" && type !== "group")
     return {
       ...forget,
       action: "delete",
       risks: risksOfDeletion(record, observed),
       obstacle: type === "topic" ? inUse.get(name) : undefined,
-      warning:
-        isRewritten && input.keepRecreated === undefined
-          ? "it was recreated or changed by hand; --keep-recreated would spare it"
-          : undefined,
     };
   // A quota or a group's configuration is only a set of keys. Only the owned keys are removed, because others may have set the rest.
   const differences = record.keys
