@@ -133,6 +133,9 @@ step("a takeover does not stop a running primary, but one that returns waits", a
   await restartPrimary();
   await produce(a, "late");
   await untilTaskWaits("has taken them over");
+  // The source has responded during the failover, so the standby's connector is stopped.
+  const standbyWorker = callerOf(b.cluster.connectUrl!);
+  await eventually(async () => expect((await standbyWorker("PUT /connectors/sink/resume")).status).toBe(202), PATIENT);
   await produce(b, "second");
   await untilWritten("second");
   expect((await check(b)).term).toMatchObject({ replaces: [(await a.admin.describeCluster()).clusterId] });

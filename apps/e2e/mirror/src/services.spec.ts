@@ -72,14 +72,18 @@ test("a standby has the connectors and queries, which wait", async () => {
   expect((await target.promote(name)).promotion!.reasons.join()).toContain("still runs reader at the source");
 });
 
-test("they continue after a failover, and wait again after the rehearsal", async () => {
+test("a rehearsal continues the queries but starts no connector, and both wait again afterwards", async () => {
   await quietPeriod(3_000);
   await target.failOver(name);
   const { review } = await target.untilStatus(name, (status) => status.review);
   expect(review!.workloads).toMatchObject([
     { kind: "query", isStopped: false },
-    { kind: "connector", isStopped: false },
+    { kind: "connector", isStopped: true },
   ]);
+  expect(review!.text).toContain("the source still responds");
+  const reader = `${target.cluster.connectUrl}/connectors/reader`;
+  await eventually(async () => expect(await (await fetch(`${reader}/status`)).text()).toContain("STOPPED"));
+  await fetch(`${reader}/resume`, { method: "PUT" });
   appendFileSync(file, "b\n");
   for (const site of [source, target]) await expectResults(site, ["A", "B"]);
 

@@ -29,9 +29,11 @@ function review(
   groups: Record<string, RestoredGroup> = {},
   declared: Partial<WorkloadRecord>[] = [],
   isTakeover = false,
+  isRehearsal = false,
 ) {
   return reviewWorkloads({
     isTakeover,
+    isRehearsal,
     topics: new Map(
       Object.entries(topics).map(([name, draft]) => [
         name,
@@ -166,4 +168,18 @@ it("a failover lets a capture repair itself, and does not vouch for another conn
   expect(noteOf(workloads[0]!)).toMatch(/^The connector shop continues/);
   expect(notes).toEqual([expect.stringContaining("moldau capture adopt plain")]);
   expect(appends.size).toBe(0);
+});
+
+it("a rehearsal stops every connector, also a capture", async () => {
+  const properties = { "connector.class": "PostgresConnector", "topic.prefix": "shop", capture: "true" };
+  const records = [
+    json("connector-shop", { properties }),
+    json("connector-sink", { properties: { "connector.class": "Any", topics: "a" } }),
+  ];
+  const { workloads, appends } = await review({ "_moldau-connect-configs": { records } }, {}, [], true, true);
+  expect(workloads.map(noteOf)).toEqual([
+    expect.stringContaining("shop is stopped. "),
+    expect.stringContaining("sink is stopped. "),
+  ]);
+  expect(appends.size).toBe(1);
 });

@@ -1,6 +1,6 @@
 // Reviews the connectors in Connect's restored topics. A restore stops all of them, because they change systems outside the
-// cluster. A failover (`isTakeover`) stops only the damaged ones. A source is damaged if its stored offsets are ahead of its
-// restored topics, and a sink if its target identifies records by offsets that may be used again. The generators yield their
+// cluster. A failover (`isTakeover`) stops only the damaged ones, unless it is a rehearsal. A source is damaged if its stored
+// offsets are ahead of its restored topics, and a sink if its target identifies records by offsets that may be used again. The generators yield their
 // reads of topics to the caller.
 
 import { shellWord } from "@moldau/base";
@@ -59,17 +59,19 @@ export function* reviewConnectors(
     const stopped: string[] = [];
     for (const [name, config] of connectors) {
       const source = sources.get(name);
-      if (source && cluster.isTakeover && isCapture(Object.fromEntries(config))) {
+      const repairsItself = source && cluster.isTakeover && isCapture(Object.fromEntries(config));
+      if (repairsItself && !cluster.isRehearsal) {
         findings.workloads.push({ kind: "connector", name, isStopped: false, isSelfRepairing: true });
         continue;
       }
-      const damage = source ? damageOfSource(name, source) : damageOfSink(name, config, recordOf(name), dataTopics);
-      if (source && cluster.isTakeover && damage.problem === undefined && losesLog(config))
+      const found = source ? damageOfSource(name, source) : damageOfSink(name, config, recordOf(name), dataTopics);
+      const damage: Damage = repairsItself ? {} : found;
+      if (source && cluster.isTakeover && !repairsItself && damage.problem === undefined && losesLog(config))
         findings.notes.push(
           `The connector ${printable(name)} fails if the lost cluster had advanced its replication slot beyond the copied offset. \`moldau capture adopt ${printable(shellWord(name))}\` repairs that.`,
         );
       const resume = `moldau connect resume ${shellWord(name)}`;
-      const isStopped = !cluster.isTakeover || damage.problem !== undefined;
+      const isStopped = !cluster.isTakeover || cluster.isRehearsal === true || damage.problem !== undefined;
       const missingSecrets = [...config].flatMap(([key, value]) => (value.includes(MISSING_SECRET) ? key : []));
       findings.workloads.push({
         kind: "connector",

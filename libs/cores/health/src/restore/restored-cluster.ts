@@ -51,6 +51,8 @@ export interface RestoredContents {
   readonly groups: ReadonlyMap<string, RestoredGroup>;
   /** Whether the cluster replaces the former one instead of being another copy of it. Undamaged connectors may then continue. */
   readonly isTakeover?: boolean;
+  /** Whether the former cluster still runs after a takeover, so that its connectors may still write. */
+  readonly isRehearsal?: boolean;
   /** The workload records. Java applications have none, and neither has a bucket or backup of release 0.4 or earlier. */
   readonly records: readonly WorkloadRecord[];
 }
