@@ -3,6 +3,7 @@
 // progress.
 import { randomUUID } from "node:crypto";
 import { CliError, examples, type Session, wholeNumber } from "@moldau/admin-kit";
+import { isTrue } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 
@@ -13,6 +14,8 @@ const POLL_MS = 200;
  */
 const SETTLE_MS = 5_000;
 const LISTED_MAX = 20;
+/** The `ConfigSource` of a value that is set on the topic. */
+const TOPIC_SOURCE = 1;
 
 interface Options {
   verify?: boolean;
@@ -49,7 +52,8 @@ async function run(session: Session, admin: Admin, { verify = false, wait }: Opt
   const interrupted = terminal.interrupted();
   const upload = { id: randomUUID(), verify };
   const deadlineMs = terminal.nowMs() + wait * 1000;
-  let data = await progressOf(admin, upload);
+  const optsOut = new Map<string, boolean>();
+  let data = await progressOf(admin, upload, optsOut);
   let lastRunningMs = terminal.nowMs();
   let reportedCount = 0;
   while (data.unfinished.length > 0) {
@@ -60,24 +64,27 @@ async function run(session: Session, admin: Admin, { verify = false, wait }: Opt
       await session.note(`partitions left: ${reportedCount}`);
     }
     await terminal.sleep(POLL_MS, interrupted);
-    data = await progressOf(admin, upload);
+    data = await progressOf(admin, upload, optsOut);
   }
-  const { uploaded, unfinished } = data;
+  const { uploaded, unfinished, omitted } = data;
   if (uploaded + unfinished.length === 0)
     throw new CliError("no partition uploads to tiered storage; see moldau cluster storage");
   const lines = [
     `partitions that are complete in the bucket: ${uploaded} of ${uploaded + unfinished.length}`,
     ...unfinished.slice(0, LISTED_MAX).map(({ topic, partition, reason }) => `${topic}-${partition}: ${reason}`),
     ...(unfinished.length > LISTED_MAX ? ["--output json lists all partitions"] : []),
+    ...(omitted.length > 0 ? [`topics whose settings turn their uploads off: ${omitted.join(", ")}`] : []),
   ];
   await session.print({ data, text: () => lines.join("\n") });
   if (unfinished.length > 0) session.exitCode = 1;
 }
 
+/** `optsOut` remembers between the polls whether a topic's settings keep it out of the bucket. */
 async function progressOf(
   admin: Admin,
   request: { id: string; verify: boolean },
-): Promise<{ uploaded: number; unfinished: Unfinished[] }> {
+  optsOut: Map<string, boolean>,
+): Promise<{ uploaded: number; unfinished: Unfinished[]; omitted: string[] }> {
   const brokers = await admin.describeLogDirs(undefined, { upload: request });
   const replicas = brokers
     .flatMap(({ dirs }) => dirs.flatMap((dir) => dir.replicas))
@@ -85,16 +92,24 @@ async function progressOf(
   const reported = new Map(replicas.map((each) => [`${each.topic}-${each.partition}`, each]));
   const usesBucket = new Set(replicas.map(({ topic }) => topic));
   const topics = await admin.describeTopics((await admin.listTopics()).map(({ name }) => name));
+  if (replicas.length === 0 && topics.every(({ partitions }) => partitions.every(({ leader }) => leader >= 0)))
+    return { uploaded: 0, unfinished: [], omitted: [] };
+  const unknown = topics.flatMap(({ name, internal }) => (internal || optsOut.has(name) ? [] : name));
+  const isDisabled = await admin.topicConfigValues(unknown, "remote.log.copy.disable");
+  for (const name of unknown)
+    optsOut.set(name, isTrue(isDisabled.get(name)) || (!usesBucket.has(name) && (await declinesBucket(admin, name))));
+  const omitted = topics.flatMap(({ name }) => (optsOut.get(name) ? name : []));
   const unfinished: Unfinished[] = [];
   let uploaded = 0;
-  for (const { name: topic, partitions } of topics) {
+  for (const { name: topic, internal, partitions } of topics) {
+    if (optsOut.get(topic)) continue;
     for (const { partition, leader } of partitions) {
       const replica = reported.get(`${topic}-${partition}`);
-      // Only a leader can tell whether a topic uses the bucket.
-      if (!usesBucket.has(topic) && leader >= 0) continue;
+      // A restore does not need all internal topics.
+      if (internal && !usesBucket.has(topic) && leader >= 0) continue;
       const { upload, remote } = replica ?? {};
       let reason = remote?.error ?? undefined;
-      if (!upload) reason = "it has no leader";
+      if (!upload) reason = leader < 0 ? "it has no leader" : "its leader does not upload it";
       else if (upload.isRunning) reason ??= "the upload is still running";
       else if (upload.missingOffsets > 0)
         reason ??= `${upload.missingOffsets} offsets wait for an open transaction, or for replicas`;
@@ -102,5 +117,14 @@ async function progressOf(
       else unfinished.push({ topic, partition, isRunning: upload?.isRunning ?? false, reason });
     }
   }
-  return { uploaded, unfinished };
+  return { uploaded, unfinished, omitted };
+}
+
+/** Whether the topic itself sets remote.storage.enable=false, which does not apply to a compacted one. */
+async function declinesBucket(admin: Admin, name: string): Promise<boolean> {
+  const entries = await admin.describeConfigs({ type: "topic", name });
+  const [enable, policy] = ["remote.storage.enable", "cleanup.policy"].map((key) =>
+    entries.find((each) => each.name === key),
+  );
+  return enable?.source === TOPIC_SOURCE && !isTrue(enable.value ?? undefined) && !policy?.value?.includes("compact");
 }

@@ -171,7 +171,7 @@ step("restores committed records, offsets over gaps, and settings", async () => 
     ({ source }) => source === 1,
   );
   expect(own.map(({ name, value }) => `${name}=${value}`).sort()).toEqual([
-    "retention.ms=3600000000",
+    expect.stringMatching(/^retention.ms=\d{13}$/),
     "segment.ms=777777",
   ]);
   for (const [resource, name, value] of configs) {
@@ -182,7 +182,7 @@ step("restores committed records, offsets over gaps, and settings", async () => 
     { entity: { user: null }, quotas: { producer_byte_rate: 1e9, consumer_byte_rate: 2e9 } },
   ]);
   expect(warnings.join("\n")).toMatch(
-    /open in orders-1\n.*stays 2000000000.*\n.*create for ada\nrecords of orders are older/,
+    /open in orders-1\n.*stays 2000000000.*\n.*create for ada\norders gets retention.ms=\d+, because 3600000000 would/,
   );
   expect(await topicsOf(target)).not.toContain("unfinished");
 });
@@ -474,6 +474,29 @@ step("protects a topic from defaults of the target that keep fewer records", asy
     "cleanup.policy": "delete",
     "retention.bytes": "-1",
   });
+});
+
+step("raises the limits that would delete restored records at once, unless the user has chosen them", async () => {
+  const topic = "expired";
+  const dayMs = 24 * 3_600_000;
+  const { save, load, send } = await scene(topic, 0, { "retention.ms": "-1" });
+  await source.producer.send({ topic, value: "old", timestampMs: Date.now() - 3 * dayMs });
+  await send(2);
+  await source.admin.alterConfigs(
+    { type: "topic", name: topic },
+    { "retention.ms": `${dayMs}`, "retention.bytes": "100" },
+  );
+  await save();
+  const limitsOf = async (name: string) => {
+    const entries = await target.admin.describeConfigs({ type: "topic", name });
+    return ["retention.ms", "retention.bytes"].map((key) => Number(entries.find((each) => each.name === key)!.value));
+  };
+  await load();
+  const [ms, bytes] = await limitsOf(topic);
+  expect(ms! / dayMs).toBeCloseTo(4);
+  expect(bytes).toBeGreaterThan(100);
+  await load({ prefix: "chosen.", configs: { "retention.ms": `${dayMs}`, "retention.bytes": "100" } });
+  expect(await limitsOf(`chosen.${topic}`)).toEqual([dayMs, 100]);
 });
 
 step("saves the secrets of connectors only with a key, and names those that it omits", async () => {

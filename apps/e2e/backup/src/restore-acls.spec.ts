@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { backUp, restore } from "@moldau/backup";
-import { createAdmin } from "@moldau/client";
+import { type Acl, createAdmin } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
 import { directoryStore } from "@moldau/object-store";
 import { startCluster } from "@moldau/testkit";
@@ -59,4 +59,40 @@ it("restores the backup of a cluster that denies by default to an open one only 
     await restore(store, { client, without: ["acls"] });
     await open.waitForRecords("payroll", 1);
   }
+});
+
+const allow = (principal: string, operation: Acl["operation"], resourceName: string, more: Partial<Acl> = {}): Acl => ({
+  ...{ resourceType: "topic", resourceName, patternType: "literal", host: "*", permission: "allow" },
+  ...{ principal, operation, ...more },
+});
+
+it("backs up only what no ACL can hide, and restores the ACLs of topics before their records", async () => {
+  const store = directoryStore(join(root, "partial"));
+  await using cluster = await startCluster({
+    sasl: { users: { backup: "secret" } },
+    config: { ...authorizer, "super.users": "User:admin", "allow.everyone.if.no.acl.found": "true" },
+  });
+  await cluster.createTopics({ "shop.orders": { records: ["tea"] }, "bank.ledger": { records: ["money"] } });
+  await using admin = createAdmin(cluster.client);
+  const closing = [allow("User:bank", "all", "bank.", { patternType: "prefixed" })];
+  await admin.createAcls(closing);
+  const client = { ...cluster.client, sasl: { mechanism: "PLAIN", username: "backup", password: "secret" } } as const;
+  await expect(backUp(store, { client })).rejects.toThrow("may not describe all topics that match bank.*,");
+  await expect(backUp(store, { client, topics: ["*.*"] })).rejects.toThrow("may not describe");
+  expect(await backUp(store, { client, exclude: ["bank.*"] })).toMatchObject({ topics: 1 });
+  expect(await backUp(store, { client: cluster.client })).toMatchObject({ topics: 2 });
+
+  for (const name of ["shop.orders", "bank.ledger"]) await admin.deleteTopic(name);
+  await admin.deleteAcls([{ resourceType: "topic" }]);
+  await expect(restore(store, { client })).rejects.toThrow("this user may not fill bank.ledger");
+  expect(await admin.describeAcls()).toEqual([]);
+  const stop = new AbortController();
+  const onProgress = () => stop.abort(new Error("interrupted"));
+  await expect(restore(store, { client: cluster.client, signal: stop.signal, onProgress })).rejects.toThrow(
+    "interrupted",
+  );
+  expect(await admin.describeAcls()).toEqual(closing);
+
+  await restore(store, { client: cluster.client, topics: ["bank.ledger"], prefix: "old." });
+  expect(await admin.describeAcls()).toContainEqual(allow("User:bank", "all", "old.bank.ledger"));
 });

@@ -94,13 +94,17 @@ async function fill({ bootstrap }: TestCluster, admin: Admin): Promise<void> {
   await admin.changeWorkload({ action: "open-incident", workload: { kind: "queue", name: "mails" }, incident });
   await admin.createTopic({ name: "orders", replicationFactor: 2, configs: { "remote.storage.enable": "true" } });
   await admin.createTopic({ name: "prices", replicationFactor: 2, configs: { "cleanup.policy": "compact" } });
-  await admin.createTopic({ name: "local", configs: { "retention.ms": "123456789" } });
+  await admin.createTopic({
+    name: "local",
+    configs: { "retention.ms": "123456789", "remote.storage.enable": "false" },
+  });
+  await admin.createTopic({ name: "plain" });
   await admin.createTopic({ name: "_schemas", configs: { "cleanup.policy": "compact" } });
   await admin.createAcls([acl]);
   await admin.alterUserScramCredentials([{ user: "alice", mechanism: "SCRAM-SHA-256", password: "secret" }]);
   await using producer = createTransactionalProducer({ bootstrap, transactionalId: "shop" });
   const send = (value: string) =>
-    producer.send(["orders", "prices", "local"].map((topic) => ({ topic, key: "k", value })));
+    producer.send(["orders", "prices", "plain", "local"].map((topic) => ({ topic, key: "k", value })));
   await producer.transaction(() => send("committed"));
   await producer.transaction(() => send("aborted").then(() => Promise.reject(new Error("no")))).catch(() => undefined);
   // Offset 1 is a transaction marker, which the leader skips as soon as it reads the queue's figures.
@@ -123,8 +127,8 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   await until(async () => {
     const preview = await previewOf(loadConfig({ overrides: new Map(Object.entries(config)) }));
     return (
-      preview.partitions.filter(({ topic, endOffset }) => /orders|prices/.test(topic) && endOffset === 4).length ===
-        2 && preview.cutOffsets.length === 2
+      preview.partitions.filter(({ topic, endOffset }) => /orders|prices|plain/.test(topic) && endOffset === 4)
+        .length === 3 && preview.cutOffsets.length === 2
     );
   });
   await expect(start(1)).rejects.toThrow(/contains cluster .* moldau up --restore/);
@@ -135,7 +139,7 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
     { "moldau.remote.storage.restore": "true", "moldau.remote.storage.overlay.url": join(root, "overlay") },
     rehearsalDir,
   );
-  for (const topic of ["orders", "prices"]) expect(await read(rehearsal, topic, 1)).toEqual(["0 committed"]);
+  for (const topic of ["orders", "prices", "plain"]) expect(await read(rehearsal, topic, 1)).toEqual(["0 committed"]);
   await rehearsal.stop();
   await expect(start(2, {}, rehearsalDir)).rejects.toThrow(/this cluster is a read-only restore/);
 
@@ -154,6 +158,8 @@ it("restores a cluster from its bucket onto fewer brokers, and fences the former
   ]);
   expect(await admin.describeUserScramCredentials()).toMatchObject([{ user: "alice", error: null }]);
   expect(await admin.topicConfigValues(["local"], "retention.ms")).toEqual(new Map([["local", "123456789"]]));
+  expect(await read(restored, "plain", 1)).toEqual(["0 committed"]);
+  expect(await admin.topicConfigValues(["plain"], "cleanup.policy")).toEqual(new Map([["plain", "delete"]]));
   const committed = await admin.committedOffsets("billing");
   expect(Object.fromEntries(committed.map(({ topic, offset }) => [topic, offset]))).toEqual({ orders: 1, local: 0 });
   const shared = await admin.describeShareGroupOffsets("jobs");

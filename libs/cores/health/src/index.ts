@@ -48,6 +48,7 @@ export {
   type RestoredTopic,
   type TextRecord,
 } from "./restore/restored-cluster";
+export { retentionForRestored } from "./restore/retention";
 export { reviewRestore } from "./restore/review";
 export { schemaOf } from "./restore/schema-ids";
 export { type RemovedSecrets, removeSecrets } from "./restore/connector-secrets";

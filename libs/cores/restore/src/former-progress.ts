@@ -60,7 +60,7 @@ export function compareWithProgress(
     const { endOffset, source, problem } = byTopic.get(id)![partition]!.report;
     if (!progress || problem !== undefined) return { exact: NEVER, completeMs: -Infinity };
     // A repartition topic is not needed once its application has read all of it.
-    const isDrained = source === "none" && (consumed.get(`${name}-${partition}`) ?? 0) >= progress.dataEndOffset;
+    const isDrained = source !== "tiered" && (consumed.get(`${name}-${partition}`) ?? 0) >= progress.dataEndOffset;
     return {
       exact:
         progress.endOffset === endOffset || isDrained ? { fromMs: progress.changedMs, toMs: progress.atMs } : NEVER,
@@ -73,7 +73,7 @@ export function compareWithProgress(
     const partitions = closed.map((_, partition) => partitionOf(topic, partition));
     const configs = image.configs(ConfigResourceType.TOPIC, topic.name);
     const isCompacted =
-      closed.some(({ found }) => found.isCopied) || /compact/.test(configs.get("cleanup.policy") ?? "");
+      closed.some(({ found }) => found.isCompacted) || /compact/.test(configs.get("cleanup.policy") ?? "");
     const isTiered =
       closed.some(({ found }) => found.isTiered) || /true/i.test(configs.get("remote.storage.enable") ?? "");
     return {
@@ -81,7 +81,7 @@ export function compareWithProgress(
       partitions: closed.length,
       isCompacted,
       isEmpty: closed.every(({ found }) => !found.hasRecords),
-      isCopied: isCompacted || isTiered,
+      isCopied: isCompacted || isTiered || closed.some(({ found }) => found.isCopied),
       exact: overlapOf(partitions.map(({ exact }) => exact)),
       completeMs: partitions.reduce((least, { completeMs }) => Math.min(least, completeMs), Infinity),
       keepsOffsets: hasStoppedCleanly && partitions.every(({ exact }) => exact !== NEVER),

@@ -19,7 +19,7 @@ import {
 } from "@moldau/metadata";
 import { BucketError } from "./bucket-error";
 import { restoredMirrors } from "./restored-mirrors";
-import { protectRetention, type RetainedPartition, type RetentionTarget } from "./restored-retention";
+import { isUncompacted, protectRetention, type RetainedPartition, type RetentionTarget } from "./restored-retention";
 
 /**
  * The former cluster may have used later epochs and ids than the bucket shows. Clients ignore metadata with an earlier leader
@@ -37,7 +37,7 @@ const THROTTLED_REPLICAS = /^(leader|follower)\.replication\.throttled\.replicas
 
 /** What the bucket has of a partition. */
 export interface FoundPartition extends RetainedPartition {
-  /** The bucket has a copy of the partition as a compacted log, instead of tiered segments. */
+  /** The bucket has a copy of the partition's log, instead of tiered segments. */
   readonly isCopied: boolean;
   readonly hasRecords: boolean;
   /** The highest values that its objects contain; -1 for none. */
@@ -133,7 +133,7 @@ export function restoredMetadata(
     if (/true/i.test(configs.get(TIERING) ?? "")) continue;
     if (found.some(({ isTiered }) => isTiered)) {
       records.push(record("ConfigRecord", { ...resource, name: TIERING, value: "true" }));
-    } else if (!internal && found.some(({ isCopied }) => isCopied)) {
+    } else if (!internal && found.some(({ isCompacted }) => isCompacted) && !found.some(isUncompacted)) {
       const policy = configs.get(POLICY) ?? former.configs(ConfigResourceType.BROKER, "").get(`log.${POLICY}`);
       if (policy?.includes("compact")) continue;
       records.push(record("ConfigRecord", { ...resource, name: POLICY, value: "compact" }));

@@ -2,16 +2,19 @@
 // does not have. The new cluster's defaults could then delete restored records, of which the bucket has the only copy. This
 // file gives such a topic settings of its own that keep them.
 
+import { retentionForRestored } from "@moldau/health";
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 
 const BUILT_IN_RETENTION_MS = 7 * 24 * 3_600_000;
 
 export interface RetainedPartition {
   readonly isTiered: boolean;
+  /** The bucket has a copy of it as a compacted log. */
+  readonly isCompacted: boolean;
   /** The retention that its leader applied; -1 for no limit, and 0 if it is unknown. */
   readonly retentionMs: number;
   readonly sizeBytes: number;
-  /** The highest timestamp of its oldest page or segment; -1 for none. */
+  /** The highest timestamp of its oldest segment; -1 for none. */
   readonly oldestMs: number;
 }
 
@@ -22,6 +25,9 @@ export interface RetentionTarget {
 
 /** Turns a negative limit, which means none, into Infinity. */
 const limitOf = (value: string | number): number => (Number(value) < 0 ? Infinity : Number(value));
+
+/** Whether the bucket has records of the partition that were not written for compaction. */
+export const isUncompacted = ({ isCompacted, sizeBytes }: RetainedPartition): boolean => !isCompacted && sizeBytes > 0;
 
 /** The settings that a topic needs as its own, and the notes for the report. */
 export function protectRetention(
@@ -54,9 +60,8 @@ export function protectRetention(
     notes.push(`The topic ${name} gets retention.bytes=-1, because it is larger than this cluster's default allows.`);
   }
 
-  const isTiered = partitions.some((each) => each.isTiered);
   if (
-    isTiered &&
+    partitions.some((each) => each.isTiered || isUncompacted(each)) &&
     restoredSetting("cleanup.policy") === undefined &&
     topicDefaults.get("cleanup.policy")?.includes("compact")
   ) {
@@ -65,9 +70,13 @@ export function protectRetention(
   }
 
   const retentionMs = limitOf(configs.get("retention.ms") ?? restoredSetting("retention.ms") ?? defaultMs);
-  if (partitions.some(({ oldestMs }) => oldestMs >= 0 && nowMs - oldestMs > retentionMs)) {
+  const oldestMs = partitions.reduce((min, each) => (each.oldestMs < 0 ? min : Math.min(min, each.oldestMs)), Infinity);
+  const expires = restoredSetting("cleanup.policy")?.includes("delete") ?? partitions.some(isUncompacted);
+  const longerMs = expires ? retentionForRestored({ retentionMs, ageMs: nowMs - oldestMs }) : undefined;
+  if (longerMs !== undefined) {
+    configs.set("retention.ms", String(longerMs));
     notes.push(
-      `Records of ${name} are older than its retention.ms, so a restored cluster deletes them at once. To keep them, copy the bucket before the restore.`,
+      `Records of ${name} are older than its retention.ms=${retentionMs}, so it gets retention.ms=${longerMs}. Set the former value again when they are no longer needed.`,
     );
   }
   return { configs, notes };

@@ -7,7 +7,7 @@ import { assert } from "@moldau/base";
 
 /**
  * - tiered: the bucket holds the history, and brokers may delete their copies of it.
- * - copy: brokers keep the whole log, which is compacted. The bucket has a copy for a restore.
+ * - copy: brokers keep the whole log. The bucket has a copy for a restore.
  * - disabled: the topic no longer uses the bucket. The manifest remains, because it fences earlier leaders.
  * - deleted: the topic was deleted. The manifest is removed after all other objects.
  */
@@ -63,6 +63,8 @@ export interface Manifest {
   readonly uploadedMs: number;
   /** How far the log was compacted when it was last copied whole, in the mode `copy`. */
   readonly cleanOffset: number;
+  /** False for the copy of a log that was not compacted at the last claim or upload. Other copies are of compacted logs. */
+  readonly isCompacted?: boolean;
   /** The `retention.ms` in effect at the last leader's claim. A restore needs it if it came from a broker's configuration file. */
   readonly retentionMs?: number;
   /** The topic's number of partitions at the last leader's claim, in case the cluster's state is lost. */
@@ -80,8 +82,9 @@ export interface Claimant extends Omit<Claim, "number"> {
   readonly mode: ManifestMode;
   /** Where the manifest begins if it is new, or had another mode. */
   readonly logStartOffset: number;
-  /** Only leaders know this field and `retentionMs`. */
+  /** Only leaders know this field, `retentionMs` and `isCompacted`. */
   readonly partitionCount?: number | undefined;
+  readonly isCompacted?: boolean;
   readonly retentionMs?: number;
   readonly nowMs: number;
 }
@@ -104,12 +107,13 @@ export function claimed(found: Manifest | undefined, claimant: Claimant): Manife
   const { topic, partition, mode, generation, leaderEpoch, metadataOffset, logStartOffset, nowMs } = claimant;
   const claim = { generation, leaderEpoch, metadataOffset, number: (found?.claim.number ?? 0) + 1 };
   const revision = (found?.revision ?? 0) + 1;
-  const { retentionMs, partitionCount } = claimant;
+  const { retentionMs, partitionCount, isCompacted } = claimant;
   const changed = {
     claim,
     revision,
     ...(retentionMs !== undefined && { retentionMs }),
     ...(partitionCount !== undefined && { partitionCount }),
+    ...(isCompacted !== undefined && { isCompacted }),
   };
   if (found?.mode === mode) return { ...found, ...changed };
   return { topic, partition, mode, ...changed, uploadedMs: nowMs, cleanOffset: 0, ...nothingAt(logStartOffset) };

@@ -25,7 +25,7 @@ export interface SegmentIndex {
 }
 
 /** The manifest's data about a segment and its position, so that a lost manifest can be rebuilt from the indexes. */
-export interface SegmentOrigin extends Pick<Manifest, "mode" | "logStartOffset" | "cleanOffset"> {
+export interface SegmentOrigin extends Pick<Manifest, "mode" | "logStartOffset" | "cleanOffset" | "isCompacted"> {
   readonly generation: number;
   readonly segment: RemoteSegment;
   readonly epochs: readonly EpochStart[];
@@ -35,11 +35,20 @@ export interface SegmentOrigin extends Pick<Manifest, "mode" | "logStartOffset" 
 
 /** The index as it is stored. `before` is the manifest to which the segment is added. */
 export function withOrigin({ index, segment, epochs }: IndexedSegment, before: Manifest): SegmentIndex {
-  const { mode, logStartOffset, cleanOffset, segments } = before;
+  const { mode, logStartOffset, cleanOffset, isCompacted, segments } = before;
   const previous = segments.at(-1)?.name ?? null;
   return {
     ...index,
-    origin: { generation: before.claim.generation, segment, epochs, previous, mode, logStartOffset, cleanOffset },
+    origin: {
+      generation: before.claim.generation,
+      segment,
+      epochs,
+      previous,
+      mode,
+      logStartOffset,
+      cleanOffset,
+      ...(isCompacted !== undefined && { isCompacted }),
+    },
   };
 }
 

@@ -13,6 +13,8 @@ export interface RetentionLimits {
 export interface TierSettings {
   /** remote.storage.enable */
   readonly isTiered: boolean;
+  /** The topic itself sets remote.storage.enable=false. Unless it is compacted, the bucket then has no copy of it either. */
+  readonly declinesBucket: boolean;
   /** remote.log.copy.disable */
   readonly isCopyDisabled: boolean;
   /** remote.log.delete.on.disable */
@@ -45,6 +47,7 @@ export function readTierSettings(given: (key: TopicKey) => string | undefined, t
   const lag = (value: number, ofLocal: number) => (value < 0 ? orNever(ofLocal) : value);
   return {
     isTiered: isOn("remote.storage.enable"),
+    declinesBucket: given("remote.storage.enable")?.toLowerCase() === "false",
     isCopyDisabled: isOn("remote.log.copy.disable"),
     deletesOnDisable: isOn("remote.log.delete.on.disable"),
     total,

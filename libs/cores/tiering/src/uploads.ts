@@ -25,7 +25,7 @@ interface Circumstances {
 
 /**
  * Returns the next step, or undefined if nothing is due. `manifest` lists what the bucket already has. In the mode `tiered` the
- * bucket keeps the history, and in the mode `copy` it has a copy of a compacted log.
+ * bucket keeps the history, and in the mode `copy` it has a copy of a log that stays on the disks.
  */
 export function nextUpload(manifest: Manifest, log: LocalLog, circumstances: Circumstances): Upload | undefined {
   if (circumstances.settings.isCopyDisabled) return undefined;

@@ -11,6 +11,7 @@ export {
   rebuildsText,
   type RestoredGroup,
   type RestoredTopic,
+  retentionForRestored,
   schemaOf,
   type TextRecord,
   type Workload,

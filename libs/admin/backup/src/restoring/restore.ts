@@ -1,5 +1,5 @@
-// Restores a snapshot of a backup into a cluster. All checks come first. Then the topics are created with temporary settings
-// that delete nothing, filled and verified. Then they get their own settings.
+// Restores a snapshot of a backup into a cluster. All checks come first, and then the ACLs of topics. The topics are created
+// with temporary settings that delete nothing, filled and verified. Then they get their own settings.
 //
 // The progress is kept in a marker topic, so that the same command can continue after a failure. The marker is empty while
 // topics are filled, has one record once all records are verified, and is deleted at the end.
@@ -9,7 +9,7 @@ import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import type { ObjectStore } from "@moldau/object-store";
 import { type Findings, noteOf } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
-import { AS_RESTORE, OWN_SOURCE, valuesOf } from "../configs";
+import { AS_RESTORE, OWN_SOURCE } from "../configs";
 import { readSnapshot } from "../format/documents";
 import { createUnseal } from "../format/secrets";
 import {
@@ -30,9 +30,10 @@ import { checkRestore, planRestore, type RestoreOptions } from "./plan";
 import { lostInputsOf } from "./plan-workloads";
 import { FOR_OVERSIZED_RECORDS, RecordWriter } from "./record-writer";
 import { restorePartition, type Restoring } from "./restore-partition";
-import { isExpiring, protectingConfigs } from "./retention";
+import { inheritedValue, keepingLimits, largestReplicas, protectingConfigs } from "./retention";
 import { reviewSnapshot } from "./review-snapshot";
 import { translationOf } from "./streams-metadata";
+import { withClosingAcls, writeTopicAcls } from "./write-acls";
 import { writeSettings } from "./write-settings";
 import { writeAliases, writeOffers } from "./write-offers";
 import { checkTenants, withinOwnTenant, writeTenants } from "./write-tenants";
@@ -79,7 +80,7 @@ export async function restore(
   const writer = new RecordWriter(admin, options);
   const reader = new PartitionReader(client);
   try {
-    const plan = await withinOwnTenant(admin, wanted, options);
+    const plan = await withClosingAcls(admin, snapshot, await withinOwnTenant(admin, wanted, options), options);
     const { hasBegun, missing, liveTopics } = await checkRestore(admin, stored, plan, options);
     await checkTemporaryTopics(
       admin,
@@ -109,10 +110,12 @@ export async function restore(
       notes: [...notes, ...connectors.notes, ...workloads.map(noteOf)],
     };
     if (options.dryRun) {
-      warnOfExpiry(
-        plan.topics.filter((topic) => isExpiring(topic, topic.configs)),
-        options,
-      );
+      for (const topic of plan.topics)
+        raisedLimits(
+          topic,
+          keepingLimits(topic, (key) => topic.configs[key], 0),
+          options,
+        );
       return result;
     }
 
@@ -124,6 +127,7 @@ export async function restore(
       );
     }
     await writeTenants(admin, tenants, options);
+    await writeTopicAcls(admin, plan, options);
     await writeAliases(admin, plan, options);
     const temporary = await temporaryConfigs(admin, `${marker.topic}-trial`);
     if (!hasBegun) await admin.createTopic({ name: marker.topic, partitions: 1, configs: WHILE_FILLED, ...AS_RESTORE });
@@ -271,38 +275,49 @@ async function configureTopics(
   options: RestoreOptions,
 ): Promise<void> {
   const cleared = Object.fromEntries(Object.keys({ ...temporary, ...FOR_OVERSIZED_RECORDS }).map((key) => [key, null]));
-  const expiring: SavedTopic[] = [];
+  const sizes = await largestReplicas(admin, topics);
   const protectedTopics: string[] = [];
   await forEachAbortable(topics, options, async (topic) => {
     const resource = { type: "topic", name: topic.name } as const;
     const isGiven = (key: string) => key in topic.configs || options.configs?.[key] !== undefined;
-    const protecting = protectingConfigs(await admin.describeConfigs(resource), isGiven);
+    const before = await admin.describeConfigs(resource);
+    const protecting = protectingConfigs(before, isGiven);
     if (Object.keys(protecting).length > 0) protectedTopics.push(topic.name);
-    const changes = { ...cleared, ...protecting, ...topic.configs };
+    const own = { ...protecting, ...topic.configs };
+    const limits = keepingLimits(topic, (key) => own[key] ?? inheritedValue(before, key), sizes.get(topic.name) ?? 0);
+    const changes = { ...cleared, ...own, ...raisedLimits(topic, limits, options) };
     await admin.alterConfigs(resource, changes, AS_RESTORE);
-    const config = await awaitVisible(`the configuration of ${topic.name}`, options, async () => {
+    await awaitVisible(`the configuration of ${topic.name}`, options, async () => {
       const entries = await admin.describeConfigs(resource);
       const changed = entries.filter(({ name }) => name in changes);
-      return (
-        changed.every(({ name, source }) => (source === OWN_SOURCE.topic) === (changes[name] !== null)) &&
-        valuesOf(entries)
-      );
+      return changed.every(({ name, source }) => (source === OWN_SOURCE.topic) === (changes[name] !== null));
     });
-    if (isExpiring(topic, config)) expiring.push(topic);
   });
   if (protectedTopics.length > 0) {
     options.onWarning?.(
       `this cluster's defaults would keep fewer records, so the former retention and cleanup policy are set on ${some(protectedTopics)}`,
     );
   }
-  warnOfExpiry(expiring, options);
 }
 
-function warnOfExpiry(expiring: readonly SavedTopic[], options: RestoreOptions): void {
-  if (expiring.length === 0) return;
-  options.onWarning?.(
-    `records of ${some(expiring.map(({ name }) => name))} are older than retention.ms, so the cluster will delete them; to keep them, restore with --config retention.ms=-1`,
-  );
+/** Returns and reports the limits that the user has not chosen with `configs`. */
+function raisedLimits(
+  { name, configs }: SavedTopic,
+  limits: Record<string, string>,
+  options: RestoreOptions,
+): Record<string, string> {
+  const raised: Record<string, string> = {};
+  for (const [key, value] of Object.entries(limits)) {
+    if (options.configs?.[key] !== undefined) {
+      options.onWarning?.(`the cluster will delete restored records of ${name}, because of --config ${key}`);
+      continue;
+    }
+    raised[key] = value;
+    options.onWarning?.(
+      `${name} gets ${key}=${value}, because ${configs[key] ?? "the default"} would delete restored records at once; set that again when they are no longer needed`,
+    );
+  }
+  return raised;
 }
 
 /** Waits until a change is visible: brokers learn of it shortly after the controller has responded. */

@@ -1,7 +1,10 @@
-// Keeps the target's retention from deleting restored records unnoticed.
-import type { ConfigEntry } from "@moldau/client";
+// Keeps the target's retention from deleting restored records.
+import { KafkaError } from "@moldau/base";
+import type { Admin, ConfigEntry } from "@moldau/client";
+import { retentionForRestored } from "@moldau/workloads";
+import { unless } from "../backup-error";
 import { OWN_SOURCE } from "../configs";
-import { filesOf, type SavedTopic } from "../format/snapshot";
+import type { SavedTopic } from "../format/snapshot";
 
 /** A backup saves these keys unless they had Kafka's built-in values. */
 const BUILT_IN = { "cleanup.policy": "delete", "retention.ms": "604800000", "retention.bytes": "-1" };
@@ -19,20 +22,54 @@ export function protectingConfigs(
   isGiven: (key: string) => boolean,
 ): Record<string, string> {
   const keepsLess = (key: string): boolean => {
-    const inherited = entries
-      .find(({ name }) => name === key)
-      ?.synonyms.find(({ source, value }) => source !== OWN_SOURCE.topic && value !== null);
-    if (!inherited) return false;
-    if (key === "cleanup.policy") return inherited.value!.includes("compact");
-    const limit = Number(inherited.value) * (UNITS_MS.get(inherited.name) ?? 1);
+    const inherited = inheritedValue(entries, key);
+    if (inherited === undefined) return false;
+    if (key === "cleanup.policy") return inherited.includes("compact");
+    const limit = Number(inherited);
     return limit >= 0 && (key === "retention.bytes" || limit < Number(BUILT_IN["retention.ms"]));
   };
   return Object.fromEntries(Object.entries(BUILT_IN).filter(([key]) => !isGiven(key) && keepsLess(key)));
 }
 
-/** Whether the topic has records that are older than the retention in `configs`. */
-export function isExpiring(topic: SavedTopic, configs: Readonly<Record<string, string>>): boolean {
-  const config = { ...BUILT_IN, ...configs };
-  const retentionMs = config["cleanup.policy"].includes("delete") ? Number(config["retention.ms"]) : -1;
-  return retentionMs >= 0 && filesOf([topic]).some((file) => file.oldestTimestampMs < Date.now() - retentionMs);
+/** The value that a topic has without a setting of its own, in the unit of the topic's key. */
+export function inheritedValue(entries: readonly ConfigEntry[], key: string): string | undefined {
+  const inherited = entries
+    .find(({ name }) => name === key)
+    ?.synonyms.find(({ source, value }) => source !== OWN_SOURCE.topic && value !== null);
+  const unitMs = inherited && UNITS_MS.get(inherited.name);
+  return unitMs ? String(Number(inherited.value) * unitMs) : (inherited?.value ?? undefined);
+}
+
+/**
+ * Returns the higher limits that keep the restored records, where those that the topic would have (`valueOf`) delete some at
+ * once. `sizeBytes` is the size of its largest partition.
+ */
+export function keepingLimits(
+  { partitions }: SavedTopic,
+  valueOf: (key: string) => string | undefined,
+  sizeBytes: number,
+): Record<string, string> {
+  const inForce = (key: keyof typeof BUILT_IN) => valueOf(key) ?? BUILT_IN[key];
+  if (!inForce("cleanup.policy").includes("delete")) return {};
+  // Retention deletes from the start of a log, so the first file decides. Records without a timestamp age from the restore on.
+  const oldestMs = partitions
+    .map(({ files }) => files[0]?.oldestTimestampMs ?? -1)
+    .reduce((min, ms) => (ms < 0 ? min : Math.min(min, ms)), Infinity);
+  const longerMs = retentionForRestored({ retentionMs: Number(inForce("retention.ms")), ageMs: Date.now() - oldestMs });
+  const bytes = Number(inForce("retention.bytes"));
+  return {
+    ...(longerMs !== undefined && { "retention.ms": String(longerMs) }),
+    ...(bytes >= 0 && sizeBytes > bytes && { "retention.bytes": String(sizeBytes) }),
+  };
+}
+
+/** The size of each topic's largest replica. It is asked only if a topic has a limit, and takes Describe on the cluster. */
+export async function largestReplicas(admin: Admin, topics: readonly SavedTopic[]): Promise<Map<string, number>> {
+  const sizes = new Map<string, number>();
+  if (!topics.some(({ configs }) => Number(configs["retention.bytes"]) >= 0)) return sizes;
+  const { CLUSTER_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION } = KafkaError;
+  const brokers = (await unless(admin.describeLogDirs(), CLUSTER_AUTHORIZATION_FAILED, UNSUPPORTED_VERSION)) ?? [];
+  for (const { topic, bytes } of brokers.flatMap(({ dirs }) => dirs.flatMap(({ replicas }) => replicas)))
+    sizes.set(topic, Math.max(sizes.get(topic) ?? 0, bytes));
+  return sizes;
 }

@@ -4,11 +4,10 @@ import { unless } from "../backup-error";
 import { AS_RESTORE, ownEntries, valuesOf } from "../configs";
 import type { Settings } from "../format/snapshot";
 import { forEachAbortable, type Watcher } from "../work";
+import { writeAcls } from "./write-acls";
 import { presentTenants, writePolicies } from "./write-tenants";
 
-const ACLS_PER_REQUEST = 1000;
-
-/** Adds configurations, quotas, the tenants' limits, topic policies and ACLs. A value that is set in the cluster stays. */
+/** Adds configurations, quotas, the tenants' limits, topic policies and the ACLs that `writeTopicAcls` has left. A value that is set in the cluster stays. */
 export async function writeSettings(admin: Admin, settings: Settings, watcher: Watcher): Promise<void> {
   /** Returns the saved values that the cluster has not set, or undefined if there are none. It warns about those that differ. */
   function missingValues<T extends string | number>(
@@ -49,10 +48,9 @@ export async function writeSettings(admin: Admin, settings: Settings, watcher: W
     if (absent.length > 0)
       watcher.onWarning?.(`a backup has no passwords; run moldau user create for ${absent.join(", ")}`);
   }
-  // ACLs are written last, because they may remove this user's permissions.
-  for (let from = 0; from < settings.acls.length; from += ACLS_PER_REQUEST) {
-    for (const { error } of await admin.createAcls(settings.acls.slice(from, from + ACLS_PER_REQUEST))) {
-      if (error) throw error;
-    }
-  }
+  // These ACLs are written last, because they may remove this user's permissions for the steps above.
+  await writeAcls(
+    admin,
+    settings.acls.filter(({ resourceType }) => resourceType !== "topic"),
+  );
 }

@@ -37,6 +37,7 @@ import { isMarker } from "../restoring/marker";
 import { type Selection, selectTopics } from "../selection";
 import { forEachAbortable, progressOf, sum, type Watcher } from "../work";
 import { findActivity } from "./find-activity";
+import { requireDeleted, requireVisibleTopics } from "./hidden-topics";
 import { readSettings, withoutAliases } from "./read-settings";
 import { nextOffset, type PartitionToSave, savePartition, type Saving } from "./save-partition";
 
@@ -110,6 +111,8 @@ async function addSnapshot(
 
   const kept = await stillThere(admin, topics);
   const gone = topics.filter((topic) => !kept.has(topic)).map(({ name }) => name);
+  // A topic that has become hidden looks like a deleted one.
+  if (gone.length > 0) await requireDeleted(admin, gone);
   if (gone.length > 0) options.onWarning?.(`deleted during the backup, and left out: ${some(gone)}`);
   const omitted = [...kept].flatMap(({ name }) =>
     [...(secretKeys.get(name) ?? [])].flatMap(([connector, keys]) =>
@@ -148,6 +151,7 @@ async function planTopics(
   earlier: SavedTopic[],
   options: BackupOptions,
 ): Promise<SavedTopic[]> {
+  await requireVisibleTopics(admin, options);
   const all = await admin.describeTopics();
   if (all.some(({ name }) => isMarker(name))) options.onWarning?.("a restore into this cluster is unfinished");
   const matching = selectTopics(

@@ -13,7 +13,8 @@ export const tieringTopicRows = {
   "remote.storage.enable": {
     type: "boolean",
     default: false,
-    documentation: "Whether segments are uploaded to remote storage, so that brokers can delete their copies.",
+    documentation:
+      "Whether brokers can delete the segments that remote storage has. If unset, the bucket has a copy for a restore. Set it to false to keep a topic that is not compacted out of the bucket.",
   },
   "local.retention.ms": {
     type: "long",
@@ -53,14 +54,14 @@ export const tieringTopicRows = {
     type: "boolean",
     default: false,
     documentation:
-      "Allows remote.storage.enable to be set to false, which deletes the remote segments. With remote.log.copy.disable, it deletes the copy of a compacted topic.",
+      "Allows remote.storage.enable to be set to false, which deletes the remote segments. With remote.log.copy.disable, it deletes the copy of a topic that is not tiered.",
   },
   "moldau.remote.upload.interval.ms": {
     type: "long",
     default: UPLOAD_INTERVAL_MS,
     documentation:
       "After this time without an upload, new records of the active segment are uploaded too. " +
-      "It limits what a restore from the bucket loses, for tiered and compacted topics. " +
+      "It limits what a restore from the bucket loses. " +
       "With -1, only closed segments are uploaded.",
     min: -1,
     onlyWhenSet: true,

@@ -8,7 +8,7 @@ import {
 } from "@moldau/metadata";
 import { type ControlSettings, topicConfig } from "./settings";
 
-/** Whether the leaders of a topic keep its records in the bucket, as tiered segments or as the copy of a compacted log. */
+/** Whether the leaders of a topic keep its records in the bucket, as tiered segments or as a copy of the log. */
 export function usesBucket(
   image: MetadataImage,
   settings: Pick<ControlSettings, "topicDefaults">,
@@ -20,6 +20,7 @@ export function usesBucket(
   if (isOn("remote.storage.enable")) return true;
   if (topic === TRANSACTION_STATE_TOPIC || (isOn("remote.log.copy.disable") && isOn("remote.log.delete.on.disable")))
     return false;
+  if (!image.configs(ConfigResourceType.TOPIC, topic).has("remote.storage.enable")) return true;
   const policy =
     image.configs(ConfigResourceType.TOPIC, topic).get("cleanup.policy") ??
     image.configs(ConfigResourceType.BROKER, "").get("log.cleanup.policy") ??

@@ -2,9 +2,8 @@
  * Decides about the grace period in which a deleted topic stays in the bucket of tiered storage. The start and the end of the
  * period, and an undeletion, are all decisions of the controller, so they cannot race.
  */
-import { isTrue, KafkaError, type Random, type Steps } from "@moldau/base";
+import { KafkaError, type Random, type Steps } from "@moldau/base";
 import {
-  bucketClaimOf,
   ConfigResourceType,
   LeaderRecoveryState,
   type MetadataImage,
@@ -16,6 +15,7 @@ import {
   retainTopicRecords,
 } from "@moldau/metadata";
 import type { ControlSettings } from "../configuration/settings";
+import { usesBucket } from "../configuration/tiering";
 import { type ApiError, apiError, type Decision, RECORDS_PER_REQUEST_MAX } from "../decision";
 import { isActiveBroker, onlyDirectory } from "../replicas/leadership";
 import { placeReplicas } from "./placement";
@@ -31,22 +31,18 @@ function retentionMsOf(image: MetadataImage, { deletedTopicRetentionMs }: Contro
   );
 }
 
-/** Returns the records that keep the tiered and compacted topics among `removals` in the bucket. */
+/** Returns the records that keep the topics among `removals` in the bucket, if it has them. */
 export function retainDeletedTopics(
   image: MetadataImage,
   removals: readonly MetadataRecord[],
   { settings, nowMs }: { settings: ControlSettings; nowMs: number },
 ): MetadataRecord[] {
-  if (bucketClaimOf(image) === undefined || retentionMsOf(image, settings) === 0) return [];
-  const defaultPolicy =
-    image.configs(ConfigResourceType.BROKER, "").get("log.cleanup.policy") ??
-    settings.topicDefaults.get("cleanup.policy");
+  if (retentionMsOf(image, settings) === 0) return [];
   return removals.flatMap((removal) => {
     if (removal.name !== "RemoveTopicRecord") return [];
     const { id, name, partitions, internal } = image.topicsById.get(removal.value.topicId)!;
     const configs = image.configs(ConfigResourceType.TOPIC, name);
-    const isTiered = isTrue(configs.get("remote.storage.enable"));
-    if (internal || !(isTiered || (configs.get("cleanup.policy") ?? defaultPolicy)?.includes("compact"))) return [];
+    if (internal || !usesBucket(image, settings, name)) return [];
     return retainTopicRecords({
       id,
       name,
@@ -86,7 +82,7 @@ export function* undeleteTopic(
   if (!topic || other) {
     const message = topic
       ? `Several deleted topics are named '${name}'. Choose one by its id, oldest first: ${found.map((each) => each.id).join(", ")}.`
-      : `The bucket has no such deleted topic '${name}'. Only tiered and compacted topics are kept, for ${RETENTION_KEY}.`;
+      : `The bucket has no such deleted topic '${name}'. Topics that use it are kept for ${RETENTION_KEY}.`;
     return { error: apiError(KafkaError.INVALID_REQUEST, message) };
   }
   const isActive = (nodeId: number) => isActiveBroker(image, nodeId);

@@ -117,7 +117,20 @@ function manifestOf(
   const leaderEpoch = Math.max(base.claim.leaderEpoch, log.epochs.at(-1)?.epoch ?? -1);
   const generation = Math.max(base.claim.generation, latest?.generation ?? 0);
   const { uploadedMs } = log.segments.at(-1)!;
-  return { ...base, ...log, mode, uploadedMs, pages: [], claim: { ...base.claim, number, generation, leaderEpoch } };
+  const { isCompacted } =
+    ofMode
+      .filter((each) => each.isCompacted !== undefined)
+      .sort((a, b) => a.segment.uploadedMs - b.segment.uploadedMs)
+      .at(-1) ?? {};
+  return {
+    ...base,
+    ...log,
+    ...(isCompacted !== undefined && { isCompacted }),
+    mode,
+    uploadedMs,
+    pages: [],
+    claim: { ...base.claim, number, generation, leaderEpoch },
+  };
 }
 
 async function describeAll(

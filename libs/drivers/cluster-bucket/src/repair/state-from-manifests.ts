@@ -53,9 +53,13 @@ export async function stateFromManifests(
   return { image: imageOf(records, { offset: 0, epoch: 0 }), claim: { generation, id: owner?.id ?? "" } };
 }
 
-function topicRecords(topicKey: string, { topic, mode }: Manifest, partitionCount: number): MetadataRecord[] {
+function topicRecords(
+  topicKey: string,
+  { topic, mode, isCompacted: wasCompacted = true }: Manifest,
+  partitionCount: number,
+): MetadataRecord[] {
   const topicId = Buffer.from(topicKey, "hex").toString("base64url");
-  const isCompacted = mode === "copy" && topic !== SHARE_GROUP_STATE_TOPIC;
+  const isCompacted = mode === "copy" && wasCompacted && topic !== SHARE_GROUP_STATE_TOPIC;
   const configs = {
     "retention.ms": "-1",
     "cleanup.policy": isCompacted ? "compact" : "delete",

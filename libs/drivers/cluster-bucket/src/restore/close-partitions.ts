@@ -187,7 +187,8 @@ async function examine(
     await stored?.takeTail({ writes: options.generation !== undefined, nowMs: options.nowMs });
     const index = await stored?.lastIndex();
     const problem = findLoss(place, stored, lostEndOf);
-    const { report, found, hasTransactions } = describe(place, stored?.manifest, index);
+    const { report, found: listed, hasTransactions } = describe(place, stored?.manifest, index);
+    const found = { ...listed, oldestMs: (await stored?.oldestPagedMs()) ?? listed.oldestMs };
     const partition = { report: problem === undefined ? report : { ...report, problem }, found, hasTransactions };
     if (!stored || !index || !correct) return { partition };
     const positions = await appendCorrections(stored, { index, correct }, options);
@@ -273,6 +274,7 @@ function describe(
     found: {
       isTiered: source === "tiered",
       isCopied: source === "copy",
+      isCompacted: source === "copy" && log?.isCompacted !== false,
       retentionMs: log?.retentionMs ?? 0,
       sizeBytes: log ? remoteSizeOf(log) : 0,
       oldestMs: (log?.pages[0] ?? log?.segments[0])?.maxTimestamp ?? -1,

@@ -178,8 +178,10 @@ it.each([
   expect(notes.some((note) => note.includes(key))).toBe(expected !== undefined);
 });
 
-it("warns of records that have expired since the loss", async () => {
-  const { notes } = await previewRestore({ ...optionsOf(await formerBucket()), nowMs: () => 700_000_000 });
+it("keeps the records that have expired since the loss for another day", async () => {
+  const cluster = newCluster("new");
+  const { notes } = await restore(cluster, { ...optionsOf(await formerBucket()), nowMs: () => 700_000_000 });
+  expect(Number(cluster.image().configs(2, "orders").get("retention.ms")) / 1e6).toBeCloseTo(700 + 86.4, 0);
   expect(notes).toContainEqual(expect.stringContaining("Records of orders are older than its retention.ms"));
 });
 

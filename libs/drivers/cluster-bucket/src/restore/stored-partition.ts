@@ -116,8 +116,8 @@ export class StoredPartition {
   }
 
   /**
-   * Writes the objects of a compacted partition to the store's overlay, because the bucket's owner deletes them after its next
-   * compaction. If that happens meanwhile, the new copy is taken.
+   * Writes the objects of a copy to the store's overlay, because the bucket's owner deletes them when they are compacted
+   * or expire. If that happens meanwhile, the new copy is taken.
    */
   static async pinCopy(place: PartitionPlace): Promise<void> {
     const { store, signal } = place;
@@ -164,6 +164,16 @@ export class StoredPartition {
     const { key, position: offset } = tail.value;
     if (writes) return this.extend(manifest, tail.value, store.read(key, { range: { offset }, signal }));
     [this.manifest, this.unwritten] = [withSegment(manifest, tail.value), tail.value];
+  }
+
+  /** The highest timestamp of the oldest segment, if a readable page lists it. The manifest has only that of the whole page. */
+  async oldestPagedMs(): Promise<number | undefined> {
+    const { pages, logStartOffset } = this.manifest;
+    if (pages[0] === undefined) return undefined;
+    const segments = await this.segmentsOfPage(pages[0].name).catch((error: unknown) => {
+      if (!(error instanceof DamagedPartition)) throw error;
+    });
+    return segments?.find(({ endOffset }) => endOffset > logStartOffset)?.maxTimestamp;
   }
 
   /** Names a tail that cannot be read. The records before it are not affected. */

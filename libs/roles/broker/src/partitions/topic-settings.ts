@@ -157,7 +157,9 @@ export class SharedSettings {
     }
     let settings = this.#known.get(configured);
     if (!settings) {
-      settings = readTopicSettings((key) => configured.get(key) ?? defaults.get(key), broker);
+      // No broker key sets a default for this one, and its built-in `false` must not count as the topic's choice.
+      const inherited = (key: string) => (key === "remote.storage.enable" ? undefined : defaults.get(key));
+      settings = readTopicSettings((key) => configured.get(key) ?? inherited(key), broker);
       this.#known.set(configured, settings);
     }
     return settings;

@@ -61,3 +61,13 @@ it("downloads the records without their secrets if the key is another one", asyn
   cluster.apply([keyRecord(2)]);
   expect(await valuesAfterLoss(topicId)).toEqual(["[missing-secret]", "[missing-secret]"].map(configOf));
 });
+
+it("copies a topic that is not compacted exactly, whatever its records look like", async () => {
+  const topicId = cluster.createTopic("ordinary", 1, [1], { "moldau.remote.upload.interval.ms": "0" });
+  const records = [{ key: Buffer.from("connector-a"), value: Buffer.from(configOf("usb")), timestamp: Date.now() }];
+  await appendTo(cluster, 1, topicId, buildBatch({ records }));
+  await eventually(async () =>
+    expect(await cluster.manifest(topicId)).toMatchObject({ mode: "copy", isCompacted: false, endOffset: 1 }),
+  );
+  expect(await bucketText()).toContain(configOf("usb"));
+});

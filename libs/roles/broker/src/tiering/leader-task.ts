@@ -19,7 +19,7 @@ import { sleep } from "@moldau/timers";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { continueFromBucket } from "./catch-up";
 import { Expiry } from "./expiry";
-import type { LedPartition } from "./led-partition";
+import { isPruned, type LedPartition } from "./led-partition";
 import { ManifestWriter } from "./manifest-writer";
 import { BucketAhead, Fenced, PartitionObjects } from "./partition-objects";
 import { RemoteLog } from "./remote-log";
@@ -41,7 +41,7 @@ const UPLOAD_REQUESTS_MAX = 8;
 /**
  * How a partition uses the bucket:
  * - tiered: its segments move to the bucket, and consumers read old records from there.
- * - copy: the bucket keeps a backup of a compacted or internal log, which stays complete on the disk.
+ * - copy: the bucket keeps a backup of the log, which stays complete on the disk.
  * - disabled: it no longer uses the bucket, and its objects are being deleted.
  */
 export type TaskMode = "tiered" | "copy" | "disabled";
@@ -448,11 +448,12 @@ export class LeaderTask {
 
   /**
    * When to verify the remote segments next. No consumer reads a copy, so only this verification finds its corruption. Tiered
-   * segments are read before their local deletion.
+   * segments are read before their local deletion. The copy of a log that is not compacted is too large to be read so often.
    */
   #nextVerificationMs(): number {
     const intervalMs = this.#led.shared.context.config.number("moldau.remote.storage.sweep.interval.ms");
-    return this.mode === "copy" ? this.#nowMs() + intervalMs : Infinity;
+    const isSmall = this.hosted.settings.compacted || isPruned(this.hosted);
+    return this.mode === "copy" && isSmall ? this.#nowMs() + intervalMs : Infinity;
   }
 
   #sweepAfter(intervalKey: NumberKey): void {
@@ -485,6 +486,7 @@ export class LeaderTask {
       generation,
       leaderEpoch,
       retentionMs: settings.tier.total.retentionMs,
+      ...(mode === "copy" && { isCompacted: settings.compacted }),
       ...facts,
     };
   }

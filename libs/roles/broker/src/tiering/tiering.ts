@@ -51,7 +51,7 @@ const SUCCESSOR_MS = 200;
 /**
  * A broker's tiered storage. It runs a `LeaderTask` for each partition that it leads and that uses the bucket, and the sweep
  * that deletes the objects of deleted topics. A partition uses the bucket in the mode `tiered`, in which old records exist
- * only there, or `copy`, a backup of a compacted or internal log.
+ * only there, or `copy`, a backup of a log that stays on the disks.
  *
  * The bucket may have records that the local log lacks: after an unclean election, or if the disks are a copy or a snapshot.
  * A new leader then catches up from the bucket before it leads, so that it does not reuse their offsets.
@@ -387,7 +387,8 @@ export class Tiering {
     if (settings.tier.isTiered) return "tiered";
     if (settings.tier.isCopyDisabled && settings.tier.deletesOnDisable) return undefined;
     const isState = settings.compacted || topic === SHARE_GROUP_STATE_TOPIC;
-    return this.#isEnabled && isState && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
+    const isWanted = isState || !settings.tier.declinesBucket;
+    return this.#isEnabled && isWanted && topic !== TRANSACTION_STATE_TOPIC ? "copy" : undefined;
   }
 
   /**

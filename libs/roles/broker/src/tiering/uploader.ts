@@ -149,7 +149,16 @@ export class Uploader {
     const producers = await this.#producersAtEnd(manifest);
     const sealsSecrets = await this.#sealsSecrets(manifest);
     const abandoned = this.#abortsOpen ? asAborted(hosted.replica.exportProducers(), hosted.log.logEndOffset) : [];
-    const upload = { hosted, objects, before: manifest, from, to, producers, abandoned, sealsSecrets };
+    const upload = {
+      hosted,
+      objects,
+      before: this.#withPolicy(manifest),
+      from,
+      to,
+      producers,
+      abandoned,
+      sealsSecrets,
+    };
     const uploaded = await shared.uploads.run(() => uploadSegment(shared, upload));
     shared.counters.of(hosted.topic).copiedBytes.value += uploaded.segment.sizeBytes;
     this.#last = { name: uploaded.segment.name, producers: uploaded.index.producers };
@@ -160,11 +169,16 @@ export class Uploader {
   async #extended(manifest: Manifest, uploaded: IndexedSegment): Promise<Manifest> {
     const { shared, objects } = this.#led;
     const { segments, claim } = manifest;
-    if (segments.length < shared.sizes.segmentsPerPage) return withSegment(manifest, uploaded);
+    if (segments.length < shared.sizes.segmentsPerPage) return withSegment(this.#withPolicy(manifest), uploaded);
     const random = shared.context.random.next();
     const name = objectName({ baseOffset: segments[0]!.baseOffset, claimNumber: claim.number, random });
     await objects.putDocument(name, "page", encodePage({ name, segments }));
-    return withSegment(withPage(manifest, name), uploaded);
+    return withSegment(withPage(this.#withPolicy(manifest), name), uploaded);
+  }
+
+  /** The cleanup policy can change after the claim, and a restore must not compact records that were written without it. */
+  #withPolicy(manifest: Manifest): Manifest {
+    return manifest.mode === "copy" ? { ...manifest, isCompacted: this.#led.hosted.settings.compacted } : manifest;
   }
 
   async #producersAtEnd(manifest: Manifest): Promise<readonly ProducerSnapshotEntry[]> {

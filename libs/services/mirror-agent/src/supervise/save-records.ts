@@ -2,9 +2,10 @@
 // source lacks. The topic is "frozen" (closed to writes) first. This file finds where the two logs diverge, at the latest at
 // the "handover" (the offset of the takeover), and saves the later records in a separate topic. The topic is then truncated
 // there or, if that is not safe, replaced. Every step follows from the logs and the metadata, so any gateway can continue it.
-import { isTrue, KafkaError } from "@moldau/base";
+import { KafkaError } from "@moldau/base";
 import { hasStateTopicName, type MirrorHandover } from "@moldau/extensions";
 import {
+  bucketClaimOf,
   ConfigResourceType,
   mirroredTopicOf,
   partitionChangesOf,
@@ -91,7 +92,7 @@ function truncationOffsets(
   if (ranges.length > TRUNCATED_PARTITIONS_MAX) return [];
   const own = image.configs(ConfigResourceType.TOPIC, topic.name);
   const isCompacted = [own.get("cleanup.policy"), atSource.configs["cleanup.policy"]].join().includes("compact");
-  if (!isCompacted && !isTrue(own.get("remote.storage.enable"))) return ranges.map((range) => range?.commonEnd ?? -1);
+  if (!isCompacted && bucketClaimOf(image) === undefined) return ranges.map((range) => range?.commonEnd ?? -1);
   // A replica knows only its own compactions, and not those of a replica from which it was rebuilt.
   const hasSameReplicas = mirroredTopicOf(image, topic.id)!.partitionChanges === partitionChangesOf(topic);
   if (isCompacted && (!hasSameReplicas || feedsLocalState(session, topic))) return [];

@@ -156,10 +156,8 @@ const procedures: Record<Procedure, Run> = {
   },
 
   async "older-brokers"(scene, damage, event) {
-    const localEnd = scene.logs.local.endOffset;
     const { older, current } = await saveAndContinue(scene, event);
     damage();
-    scene.logs.local.drop(localEnd);
     const copies = [...copyOf(older, scene.random.pick(["backup", "snapshot"] as const))];
     await scene.start({
       disks: new Map([...current, ...copies.filter(([nodeId]) => scene.site.brokers.includes(nodeId))]),
@@ -167,17 +165,13 @@ const procedures: Record<Procedure, Run> = {
   },
 
   async snapshot(scene) {
-    const { cluster, logs, random } = scene;
+    const { cluster, random } = scene;
     // The metadata comes to rest, so that only the logs of the snapshot are older.
     await cluster.sleep(1_100);
-    const [disks, localEnd] = [
-      copyOf(cluster.disks, random.pick(["backup", "snapshot"] as const)),
-      logs.local.endOffset,
-    ];
+    const disks = copyOf(cluster.disks, random.pick(["backup", "snapshot"] as const));
     await scene.write();
     await scene.upload();
     await cluster.kill();
-    logs.local.drop(localEnd);
     await scene.start({ disks });
   },
 

@@ -22,7 +22,7 @@ const CONFIGS = {
   plain: TIERED,
   transactional: TIERED,
   compacted: COMPACTED,
-  local: {},
+  local: SMALL,
   [SCHEMAS_TOPIC]: { ...COMPACTED, "internal.segment.bytes": "1000" },
   [GROUP_METADATA_TOPIC]: COMPACTED,
   [TRANSACTION_STATE_TOPIC]: { "cleanup.policy": "compact" },
@@ -93,7 +93,7 @@ export class Scene {
     const { random, logs } = this;
     if (random.chance(0.7)) await this.#registerSchema();
     for (const topic of ["plain", "compacted", "local"] as const) {
-      for (let left = topic === "local" ? 1 : 1 + random.below(8); left > 0; left--)
+      for (let left = 1 + random.below(topic === "local" ? 3 : 8); left > 0; left--)
         logs[topic].entries.push(...(await this.#append(topic)));
     }
     // Transactions overlap each other and the ends of segments.
@@ -227,7 +227,7 @@ export class Scene {
   }
 
   #noteSafe(): void {
-    for (const log of Object.values(this.logs)) if (log.topic !== "local") log.safeOffset = log.endOffset;
+    for (const log of Object.values(this.logs)) log.safeOffset = log.endOffset;
     this.commits = this.commits.slice(-1);
     this.schemas.noteSafe();
   }
