@@ -5,6 +5,10 @@ it("keeps valid delays, and shortens those that would fire at once", () => {
   expect([TIMER_MS_MAX + 1, Number(2n ** 63n - 1n), Infinity].map(timerMs)).toEqual(Array(3).fill(TIMER_MS_MAX));
 });
 
+it("turns the time until a passed deadline into no delay", () => {
+  expect([-0.5, -Infinity].map(timerMs)).toEqual([0, 0]);
+});
+
 it("matches the limit of this Node's timers", async () => {
   let early = false;
   const longest = setTimeout(() => (early = true), timerMs(Infinity));

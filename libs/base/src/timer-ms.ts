@@ -3,10 +3,11 @@ export const TIMER_MS_MAX = 2 ** 31 - 1;
 
 /**
  * Limits a delay for Node's timers: `setTimeout`, `setInterval` and `AbortSignal.timeout` fire at once if it exceeds
- * TIMER_MS_MAX. Apply it to every time that a client or a configuration chooses; longer ones end after 25 days.
+ * TIMER_MS_MAX, and a timer prints a warning if it is negative, as the time until a passed deadline is.
+ * Apply it to every time that a client or a configuration chooses; longer ones end after 25 days.
  */
 export function timerMs(delayMs: number): number {
-  return Math.min(delayMs, TIMER_MS_MAX);
+  return Math.max(0, Math.min(delayMs, TIMER_MS_MAX));
 }
 
 /**

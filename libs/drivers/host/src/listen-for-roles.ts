@@ -31,6 +31,7 @@ export async function listenForRoles(nodePort: NodePort, node: ListeningNode): P
   const { host, port } = nodePort.address;
   const others = node.sharedPorts.find((each) => each.host === host && each.port === port);
   const gate = withInheritedAcls(security.gateOf(nodePort, node), config, node.inheritsAcls);
+  const idleMs = config.number("connections.max.idle.ms");
   try {
     return await startRpcServer({
       host,
@@ -42,7 +43,7 @@ export async function listenForRoles(nodePort: NodePort, node: ListeningNode): P
       gate,
       callbacks,
       onRefused: security.onRefused,
-      ...(others && { others: (socket) => others.arrived(socket) }),
+      ...(others && { others: (socket) => others.arrived(socket), idleMs: idleMs < 0 ? Infinity : idleMs }),
     });
   } catch (error) {
     throw new ListenError((error as Error).message, { cause: error });

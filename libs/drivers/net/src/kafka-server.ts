@@ -19,6 +19,8 @@ import { limitUnauthenticated } from "./unauthenticated";
 
 export interface KafkaServerOptions<D> {
   limits?: Partial<Limits>;
+  /** Connections wait unread until this resolves, for an owner that needs its ports before it can serve them. */
+  ready?: Promise<void>;
   /** Creates the owner's state for a new connection. */
   open(connection: Connection<D>): D;
   handle: FrameHandler<D>;
@@ -226,6 +228,7 @@ class KafkaTcpServer<D> implements KafkaServer<D> {
     const { label, tls } = port;
     return new PendingConnections({
       accept: (socket) => this.accept(socket, port),
+      ready: options.ready,
       admit:
         tls === undefined
           ? options.admit && ((address) => options.admit!(address, label))

@@ -29,6 +29,8 @@ export type RejectionReason =
 
 export interface PendingConnectionsOptions {
   accept(socket: Socket): void;
+  /** No connection is examined or accepted before this resolves. */
+  ready?: Promise<void> | undefined;
   admit?: ((address: string) => Admission) | undefined;
   /** Whether one more connection fits. Where it does not, new ones wait until `slotFree` is called. */
   hasSlot(): boolean;
@@ -51,11 +53,14 @@ export class PendingConnections {
   /** Refused connections that are held open before they are closed. */
   private readonly held = new Set<Socket>();
   private readonly timers = new Set<NodeJS.Timeout>();
-  /** Whether the first connection is waiting out the delay of its admission. */
-  private delayed = false;
+  /** Whether the first connection is waiting for `ready`, or waiting out the delay of its admission. */
+  private delayed: boolean;
   private closed = false;
 
-  constructor(private readonly options: PendingConnectionsOptions) {}
+  constructor(private readonly options: PendingConnectionsOptions) {
+    this.delayed = options.ready !== undefined;
+    void options.ready?.then(() => this.endDelay());
+  }
 
   add(socket: Socket): void {
     const { refused } = this.options;
@@ -125,13 +130,15 @@ export class PendingConnections {
       this.first = socket;
       if (afterMs > 0) {
         this.delayed = true;
-        this.after(afterMs, () => {
-          this.delayed = false;
-          this.next();
-        });
+        this.after(afterMs, () => this.endDelay());
       }
     }
     return true;
+  }
+
+  private endDelay(): void {
+    this.delayed = false;
+    this.next();
   }
 
   private take(socket: Socket): void {

@@ -49,3 +49,22 @@ it.each(["plaintext", "TLS"])("loses no byte of %s that is buffered in several c
   await until("the answers", () => client.frames.length === 2 || client.closed);
   expect(client.texts).toEqual(["one", "two"]);
 });
+
+it("calls no callback for a connection before its owner is ready, and then serves it", async () => {
+  const source = await sharedPort();
+  const ready = Promise.withResolvers<void>();
+  const admit = jest.fn(() => ({ kind: "accept", afterMs: 0 }) as const);
+  const { server, endedBy } = await serve({ ready: ready.promise, admit });
+  let arrived = 0;
+  const open = (take: (socket: Socket) => void) => source.open((socket) => void (take(socket), arrived++));
+  await server.listen({ host: "", port: 0, source: { ...source, open } });
+  const [client, probe] = [new Client(source.port), new Client(source.port)];
+  client.send("one");
+  probe.socket.write("GET / HTTP/1.1\r\n\r\n");
+  await until("both connections have arrived", () => arrived === 2);
+  expect([admit.mock.calls, server.connections.size, endedBy]).toEqual([[], 0, []]);
+  ready.resolve();
+  await until("both are handled", () => client.frames.length === 1 && probe.closed);
+  expect([client.texts, endedBy]).toEqual([["one"], ["not_kafka"]]);
+  await server.close(100);
+});

@@ -14,7 +14,7 @@ import { type Admitted, gatedConnections, type Purpose } from "./access/gated-co
 import { BULK_PROTOCOL } from "./access/greeting";
 import type { Admission, PeerGate } from "./access/listener-security";
 import { judge } from "./access/peer-certificate";
-import { type HandshakeVerdict, secureConnections } from "./access/secure-server";
+import { type HandshakeVerdict, oldestOfMost, secureConnections } from "./access/secure-server";
 import { type LaneOffer, LaneOffers } from "./bulk/lane-offers";
 import type { Callbacks } from "./connections/callbacks";
 import { CONTROLLER_PING_TICKS, onTick, pingTicksOf } from "./connections/liveness";
@@ -37,6 +37,8 @@ export interface RpcServerOptions extends WireOptions {
   services: LocalServices;
   /** Gets the connections that do not speak gRPC, with what they have sent so far in their buffers. Default: they are closed. */
   others?: ((socket: Socket) => void) | undefined;
+  /** How long a connection may wait before its first bytes, if `others` may be that idle. Default: the few seconds of a node. */
+  idleMs?: number | undefined;
   /** Node certificates. With `acceptsPlaintext`, peers without one pass `gate`. */
   tls?: ClusterTls | undefined;
   /** What peers without a node certificate must pass. Default: everybody may call every method. */
@@ -85,6 +87,8 @@ const controller: Caller = {
 
 /** New connections that the system keeps; clients that share the port reconnect in bursts. */
 const BACKLOG = 1024;
+/** Connections whose first bytes have not shown their kind yet. No limit for clients or nodes counts them. */
+const UNSORTED_MAX = 1024;
 /** How long a stopping server waits until its last replies are sent. */
 const END_MS = 500;
 
@@ -180,9 +184,12 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
         others(socket);
       }),
   };
+  const unsorted = new Set<Socket>();
   const listener = createServer({ noDelay: true, keepAlive: true }, (socket) => {
     sockets.add(socket.once("close", () => sockets.delete(socket)));
-    sortConnection(socket, sorted);
+    if (unsorted.size >= UNSORTED_MAX) unsorted.delete(oldestOfMost(unsorted).destroy());
+    unsorted.add(socket);
+    sortConnection(socket, sorted, { silenceMs: options.idleMs, onEnd: () => unsorted.delete(socket) });
   });
   const address = await listen(listener, options.host, options.port);
   const usualPingTicks = pingTicksOf(options);

@@ -28,3 +28,4 @@ export { noTracing, startChildSpan, startTracing, TRACE_KEYS, traceSettingsOf } 
 export { OtelVariables } from "./otel-variables";
 export { type RecordSpans, RecordTracer, setPlace, type TracedRecord, traceHeadersOf } from "./record-tracer";
 export { ServiceTracing } from "./service-tracing";
+export { logProcessWarnings } from "./process-warnings";

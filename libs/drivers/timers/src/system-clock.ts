@@ -22,6 +22,6 @@ class SystemTimer implements Timer {
 export const systemClock: Clock = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
-  after: (delayMs, work) => new SystemTimer(setTimeout(work, timerMs(Math.max(0, delayMs))), clearTimeout),
+  after: (delayMs, work) => new SystemTimer(setTimeout(work, timerMs(delayMs)), clearTimeout),
   every: (periodMs, work) => new SystemTimer(setInterval(work, timerMs(periodMs)), clearInterval),
 };

@@ -26,8 +26,10 @@ export async function startControllerGateway(
   const limits = clientLimits(config);
   const records = new ConnectionRecords(telemetry);
   const metrics = new RequestMetrics(telemetry.metrics);
+  const complete = Promise.withResolvers<void>();
   const server = createKafkaServer<Session>({
     limits,
+    ready: complete.promise,
     open: (connection) => ({
       listener: connection.label,
       forControllers: true,
@@ -59,6 +61,7 @@ export async function startControllerGateway(
     await server.close(0);
     throw error;
   }
+  complete.resolve();
 
   async function handle(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {
     const { signal, data } = connection;

@@ -99,9 +99,11 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   connectionQuotas.register(telemetry.metrics);
   const limits = clientLimits(config, { isApart: shared !== undefined });
   const records = new ConnectionRecords(telemetry);
-  // The callbacks refer to parts that are created below, when the first port is open.
+  // The callbacks refer to parts that need the numbers of the ports, so connections wait until the role is complete.
+  const complete = Promise.withResolvers<void>();
   const server = createServer<Session>({
     limits,
+    ready: complete.promise,
     open: (connection) => ({
       listener: connection.label,
       targetNode: addresses.get(connection.label)?.targetOf(connection),
@@ -148,7 +150,6 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   const policy: AdvertisePolicy = shared
     ? addSharedListener({ bound, firstPort: config.number("moldau.gateway.bootstrap.port"), ...shared })
     : { kind: "self", listener: listener.name };
-  // Clients may come to the first port while the others are opened.
   const gateway = new Gateway(context, policy, () => context.random.next(), quotaShares);
   // Requests wait at this gate until the metadata lets the gateway serve them.
   const gate = startupGate(gateway);
@@ -223,6 +224,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     gateway.mirrors.start(async () => (await loadMirrorAgent()).startMirrorAgent(agentHost(gateway, metrics)));
   const times = stopTimes(config);
   let drainDeadlineMs = 0;
+  complete.resolve();
 
   return {
     notReady: () => reasonsNotReady({ gateway, gate, registration, ports }),

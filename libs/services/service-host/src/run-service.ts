@@ -7,6 +7,7 @@ import type { ConfiguredService, RunningService, ServiceDefinition } from "@mold
 import {
   auditServiceLine,
   createTelemetry,
+  logProcessWarnings,
   openAuditLog,
   type OwnedTelemetry,
   ServiceTracing,
@@ -95,6 +96,7 @@ function watchProcess(telemetry: OwnedTelemetry) {
     end();
   };
   const hasTerminal = [0, 1, 2].some((fd) => isatty(fd));
+  logProcessWarnings(telemetry.log);
   process.on("SIGINT", stop).on("SIGTERM", stop).on("uncaughtException", fail);
   process.on("SIGHUP", hasTerminal ? stop : () => telemetry.reopenLog());
   return { ended, fail, isRunning: () => state === "running", hasFailed: () => state === "failed" };

@@ -4,7 +4,7 @@
 import { isatty } from "node:tty";
 import { timerMs } from "@moldau/base";
 import { raiseFileThreads } from "@moldau/disk";
-import { type OwnedTelemetry, writeStandard } from "@moldau/telemetry";
+import { logProcessWarnings, type OwnedTelemetry, writeStandard } from "@moldau/telemetry";
 import { allocateYoung } from "@moldau/threads";
 import { exitProcess } from "./exit-process";
 import { returnFreeMemory } from "./free-memory";
@@ -118,6 +118,7 @@ export async function runUntilStopped(
     ended: ended.then(() => undefined),
     isEnding: () => ending,
   };
+  logProcessWarnings(telemetry.log);
   process.on("uncaughtException", (error) => life.fatal(error));
   process.on("unhandledRejection", (error) => life.fatal(error instanceof Error ? error : new Error(String(error))));
 

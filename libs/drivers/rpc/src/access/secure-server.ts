@@ -81,11 +81,7 @@ export function secureConnections(
 
 /** The oldest socket of the address that has the most, so that one address cannot displace the nodes at others. */
 export function oldestOfMost(sockets: Iterable<Socket>): Socket {
-  const byAddress = new Map<string | undefined, Socket[]>();
-  for (const socket of sockets) {
-    const same = byAddress.get(socket.remoteAddress) ?? [];
-    byAddress.set(socket.remoteAddress, [...same, socket]);
-  }
+  const byAddress = Map.groupBy(sockets, ({ remoteAddress }) => remoteAddress);
   return [...byAddress.values()].reduce((most, each) => (each.length > most.length ? each : most))[0]!;
 }
 

@@ -1,6 +1,6 @@
 import { lookup } from "node:dns";
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { type AddressInfo, createServer, type Socket } from "node:net";
 import { createSecureContext } from "node:tls";
 import type { DialSecurity } from "../access/secure-dial";
 import { Dialer } from "./dialer";
@@ -29,3 +29,26 @@ it.each([false, true])(
     }
   },
 );
+
+it.each([
+  ["closes every connection without a byte", ["closes", "closes", "closes"], 1],
+  ["restarts now and then", ["closes", "closes", "responds", "closes", "closes"], 0],
+  ["is paused", ["waits", "waits", "waits", "waits"], 0],
+])("takes a peer that %s for one that rejects plaintext: %j, %i times", async (_, reactions, reports) => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const onUnheard = jest.fn();
+  const dialer = new Dialer(
+    { host: "127.0.0.1", port: (server.address() as AddressInfo).port },
+    { lookup, setupTimeoutMs: SETUP_MS, setupTimeoutMaxMs: SETUP_MS, silenceMs: SETUP_MS, onUnheard },
+  );
+  for (const reaction of reactions) {
+    const [socket, [accepted]] = await Promise.all([dialer.dial(), once(server, "connection") as Promise<[Socket]>]);
+    if (reaction === "waits") socket.destroy();
+    else accepted.end(reaction === "responds" ? "x" : "");
+    await once(socket.resume(), "close");
+    accepted.destroy();
+  }
+  server.close();
+  expect(onUnheard).toHaveBeenCalledTimes(reports);
+});

@@ -24,7 +24,7 @@ export interface DialerOptions {
   callback?: ((timeoutMs: number) => Promise<Socket>) | undefined;
   /** Whether the caller of `dial` watches and closes the connection from then on. */
   handsOver?: boolean;
-  /** Called if the peer closes a connection without sending a byte, as a peer that requires TLS does with a plaintext one. */
+  /** Called if the peer keeps closing plaintext connections without sending a byte, as a peer that requires TLS does. */
   onUnheard?: () => void;
 }
 
@@ -32,6 +32,9 @@ export interface DialerOptions {
 const ADDRESS_MS = 500;
 /** How long a closing connection may take to send its remaining data. Unit: ms. */
 const END_MS = 500;
+
+/** A peer also closes a connection without a byte if it stops, or if this process was paused, but not so many in a row. */
+const UNHEARD_MIN = 3;
 
 /**
  * Opens the TCP connections to one address and closes silent ones. Without it, the kernel waits two minutes for a machine that
@@ -42,6 +45,8 @@ export class Dialer {
   private timeoutMs: number;
   /** Whether the next connection is in plaintext, if the credentials have `triesPlaintext`. Each rejection changes that. */
   private isPlaintextTurn: boolean;
+  /** How many plaintext connections in a row the peer has closed without sending a byte. */
+  private unheard = 0;
   /** The current connection, and earlier ones that still answer their last calls. */
   private readonly connections = new Map<Socket, ReceiveActivity>();
 
@@ -79,9 +84,17 @@ export class Dialer {
 
   private async open(secure?: (below: Socket) => Promise<Socket>): Promise<Socket> {
     const below = await this.connect();
+    if (secure === undefined && this.options.listener === undefined)
+      below.once("close", () => this.countUnheard(below));
     const socket = secure === undefined ? below : await secure(below);
     if (this.options.handsOver) this.connections.delete(below);
     return socket;
+  }
+
+  private countUnheard(closed: Socket): void {
+    if (closed.bytesRead > 0) this.unheard = 0;
+    // Without the peer's end of the stream, this side has given up, for example on a paused peer.
+    else if (closed.readableEnded && ++this.unheard >= UNHEARD_MIN) this.options.onUnheard?.();
   }
 
   private watch(socket: Socket): Socket {
@@ -106,10 +119,7 @@ export class Dialer {
       socket.on("error", reject);
       socket.once("close", () => {
         clearTimeout(timer);
-        if (isOpen && socket.bytesRead === 0) {
-          if (isPlaintextTurn) this.isPlaintextTurn = false;
-          else if (this.options.listener === undefined && socket.errored === null) this.options.onUnheard?.();
-        }
+        if (isOpen && socket.bytesRead === 0 && isPlaintextTurn) this.isPlaintextTurn = false;
         reject(new Error(`${formatAddress(host, port)} closed the connection`));
       });
     });

@@ -5,6 +5,8 @@ import { within } from "@moldau/timers";
 
 /** How long a name server may take before an earlier result is used. Unit: ms. */
 const LOOKUP_TIMEOUT_MS = 1000;
+/** Compose and Kubernetes publish a node's name only while it runs, so a name may be missing during a start or restart. */
+const REPORT_AFTER_MS = 30_000;
 /** The most names that are remembered. A cluster needs as many as it has nodes. */
 const NAMES_MAX = 10_000;
 
@@ -14,10 +16,13 @@ type SystemLookup = (
   done: (error: NodeJS.ErrnoException | null, addresses: LookupAddress[]) => void,
 ) => void;
 
-/** A name could not be resolved in time. It is reported once, until a lookup of that name succeeds again. */
+/**
+ * The resolver has returned only errors for a name for a while. It is reported once, until a lookup of that name succeeds again.
+ * A slow lookup is no failure: its result also waits while this process is busy or paused.
+ */
 export interface LookupFailure {
   readonly host: string;
-  /** The resolver's error code, or a description of the timeout. */
+  /** The resolver's error code. */
   readonly reason: string;
   /** Connections continue with the addresses of an earlier lookup. */
   readonly usesKnownAddresses: boolean;
@@ -34,12 +39,17 @@ export function createLookup(
   onFailure: (failure: LookupFailure) => void = () => undefined,
 ): LookupFunction {
   const known = new BoundedMap<string, LookupAddress[]>(NAMES_MAX);
-  const failing = new BoundedMap<string, true>(NAMES_MAX);
+  const failing = new BoundedMap<string, { readonly sinceMs: number; isReported: boolean }>(NAMES_MAX);
   const asking = new Map<string, Promise<LookupAddress[]>>();
+  /** The names with a lookup that has taken too long since their last successful one. */
+  const overdue = new BoundedMap<string, true>(NAMES_MAX);
 
   function fail(host: string, reason: string): void {
-    if (failing.has(host)) return;
-    failing.set(host, true);
+    const nowMs = performance.now();
+    const failure = failing.get(host) ?? { sinceMs: nowMs, isReported: false };
+    failing.set(host, failure);
+    if (failure.isReported || nowMs - failure.sinceMs < REPORT_AFTER_MS) return;
+    failure.isReported = true;
     onFailure({ host, reason, usesKnownAddresses: known.has(host) });
   }
 
@@ -51,6 +61,7 @@ export function createLookup(
           asking.delete(host);
           if (error === null) {
             failing.delete(host);
+            overdue.delete(host);
             known.set(host, addresses);
             resolve(addresses);
             return;
@@ -67,12 +78,12 @@ export function createLookup(
 
   async function addressesOf(host: string): Promise<LookupAddress[]> {
     // An election has no time to wait for a request that is already overdue.
-    const timeoutMs = failing.has(host) && asking.has(host) ? 0 : LOOKUP_TIMEOUT_MS;
+    const timeoutMs = (overdue.has(host) || failing.has(host)) && asking.has(host) ? 0 : LOOKUP_TIMEOUT_MS;
     const pendingLookup = askOnce(host);
     try {
       const addresses = await within(timeoutMs, pendingLookup, undefined);
       if (addresses !== undefined) return addresses;
-      fail(host, `no response within ${LOOKUP_TIMEOUT_MS} ms`);
+      overdue.set(host, true);
       return known.get(host) ?? (await pendingLookup);
     } catch (error) {
       const addresses = known.get(host);

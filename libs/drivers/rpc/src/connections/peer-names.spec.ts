@@ -38,11 +38,10 @@ it.each(["configured", "learned", "registered"])(
 
     server.errorCode = "EAI_AGAIN";
     expect(await peers.node(2).report({ part: "" }, noContext)).toEqual({ report: "reached" });
-    expect(server.failures).toEqual([{ host: "node-2.test", reason: "EAI_AGAIN", usesKnownAddresses: true }]);
   },
 );
 
-it("repeats the lookup of a name that does not exist yet, reports it once, and looks up no IP address", async () => {
+it("repeats the lookup of a name that does not exist yet, without reporting it, and looks up no IP address", async () => {
   jest.useFakeTimers({ now: 0 });
   const { server, lookup } = nameServer();
   server.errorCode = "ENOTFOUND";
@@ -52,5 +51,29 @@ it("repeats the lookup of a name that does not exist yet, reports it once, and l
   server.errorCode = undefined;
   await jest.advanceTimersByTimeAsync(30_000);
   expect(server.asked).toEqual(["node-1.test", "node-1.test", "node-1.test"]);
-  expect(server.failures).toEqual([{ host: "node-1.test", reason: "ENOTFOUND", usesKnownAddresses: false }]);
+  expect(server.failures).toEqual([]);
+});
+
+it.each([
+  ["ENOTFOUND", false],
+  ["EAI_AGAIN", true],
+])("reports a name once if its lookups keep failing with %s", async (reason, usesKnownAddresses) => {
+  jest.useFakeTimers({ now: 0 });
+  const { server, lookup } = nameServer();
+  peersTo({}, { lookup, controllers: [{ id: 1, host: "node-1.test", port: 1 }] });
+  await jest.advanceTimersByTimeAsync(1_000);
+  server.errorCode = reason;
+  await jest.advanceTimersByTimeAsync(300_000);
+  expect(server.failures).toEqual([{ host: "node-1.test", reason, usesKnownAddresses }]);
+});
+
+it("does not report a name whose lookup is slow and succeeds", async () => {
+  jest.useFakeTimers({ now: 0 });
+  const onFailure = jest.fn();
+  const slow = jest.fn((done: () => void) => void setTimeout(done, 40_000));
+  const lookup = createLookup((_host, _, done) => slow(() => done(null, [{ address: "::1", family: 6 }])), onFailure);
+  peersTo({}, { lookup, controllers: [{ id: 1, host: "localhost", port: 1 }] });
+  await jest.advanceTimersByTimeAsync(300_000);
+  expect(slow).toHaveBeenCalled();
+  expect(onFailure).not.toHaveBeenCalled();
 });

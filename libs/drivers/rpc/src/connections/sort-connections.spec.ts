@@ -11,7 +11,6 @@ useStallFreeTime();
 it.each([
   ["PRI * HTTP/2.0", "peer"],
   ["\0\0\0\x10", "client"],
-  ["", "client"],
 ])("takes who begins with %j for a %s, and keeps what was read", async (first, expected) => {
   const sorted: [string, Socket][] = [];
   const server = createServer((socket) =>
@@ -22,7 +21,7 @@ it.each([
   ).listen(0, "127.0.0.1");
   await once(server, "listening");
   const caller = connect((server.address() as AddressInfo).port, "127.0.0.1");
-  if (first !== "") caller.write(first);
+  caller.write(first);
   await until(() => sorted.length > 0);
   const [kind, socket] = sorted[0]!;
   expect([kind, (socket.read() as Buffer | null)?.toString() ?? ""]).toEqual([expected, first]);
@@ -30,6 +29,29 @@ it.each([
   socket.emit("error", new Error("ECONNRESET"));
   caller.destroy();
   server.close();
+});
+
+describe("a connection that is silent", () => {
+  beforeEach(() => void jest.useFakeTimers({ doNotFake: ["nextTick", "setImmediate"] }));
+  afterEach(() => void jest.useRealTimers());
+
+  it.each([
+    [59_999, "peer"],
+    [60_000, "closed"],
+  ])("for %i ms of the allowed minute before it speaks as a node is: %s", async (silentMs, expected) => {
+    const server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const caller = connect((server.address() as AddressInfo).port, "127.0.0.1").on("error", () => undefined);
+    const [socket] = (await once(server, "connection")) as [Socket];
+    const { promise, resolve } = Promise.withResolvers<string>();
+    socket.on("close", () => resolve("closed"));
+    sortConnection(socket, { peer: () => resolve("peer"), client: () => resolve("client") }, { silenceMs: 60_000 });
+    jest.advanceTimersByTime(silentMs);
+    caller.write("PRI * HTTP/2.0");
+    expect(await promise).toBe(expected);
+    for (const each of [caller, socket]) each.destroy();
+    server.close();
+  });
 });
 
 describe("with certificates, whoever begins with TLS", () => {

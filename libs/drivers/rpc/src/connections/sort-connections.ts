@@ -1,4 +1,5 @@
 import type { Socket } from "node:net";
+import { timerMs } from "@moldau/base";
 import { SERVED_PROTOCOLS } from "../access/greeting";
 import { LOGIN_MARK } from "../access/node-login";
 import { BULK_MARK } from "../bulk/preface";
@@ -9,10 +10,8 @@ import { protocolsOffered, TLS_RECORD } from "./client-hello";
 const PREFACE = 0x50;
 /** Version 1 of the PROXY protocol, with which a load balancer introduces a client, has the same first byte. */
 const PROXY = "PRO";
-/** A peer sends its preface at once; a connection that is silent for this long counts as a client. */
-const SILENCE_MS = 1_000;
-/** How long a connection may be silent on a port that serves no clients. */
-const NO_CLIENTS_MS = 5_000;
+/** A node sends its first bytes at once. */
+const NODE_SILENCE_MS = 5_000;
 
 /** The handlers for each kind of process that can be at the other end of an accepted connection. */
 export interface Sorted {
@@ -30,42 +29,59 @@ export interface Sorted {
   client?: ((socket: Socket) => void) | undefined;
 }
 
+/** The wait for a connection's first bytes. */
+interface Wait {
+  readonly silenceMs?: number | undefined;
+  /** The connection has been passed on, or is closed. */
+  readonly onEnd?: () => void;
+}
+
 /**
  * Passes an accepted connection to the right handler, so that one port can serve both the cluster's processes and Kafka
  * clients. The first bytes decide. With TLS, a process of the cluster names its protocol in the first message (ALPN), which
  * Kafka clients do not. The bytes that were read are put back into the socket's buffer.
+ *
+ * Silence decides nothing, because a paused node is as silent as an idle client. The connection is closed after `silenceMs`.
  */
-export function sortConnection(socket: Socket, { peer, bulk, login, callback, securePeer, client }: Sorted): void {
-  let firstBytes: Buffer | undefined;
+export function sortConnection(
+  socket: Socket,
+  sorted: Sorted,
+  { silenceMs = NODE_SILENCE_MS, onEnd }: Wait = {},
+): void {
+  const { peer, bulk, login, callback, securePeer, client } = sorted;
+  let firstBytes: Buffer = Buffer.alloc(0);
   const decide = (): void => {
-    clearTimeout(timer);
-    socket.off("data", take).off("close", gone);
+    endWait();
+    socket.off("data", take).off("close", endWait);
     socket.pause();
     const pass = receiver();
     if (pass === undefined) return void socket.destroy();
-    if (firstBytes !== undefined) socket.unshift(firstBytes);
+    socket.unshift(firstBytes);
     pass(socket);
   };
   const receiver = (): ((socket: Socket) => void) | undefined => {
-    if (firstBytes?.[0] === PREFACE) return firstBytes.toString("latin1", 0, PROXY.length) === PROXY ? client : peer;
-    if (firstBytes?.[0] === BULK_MARK && bulk !== undefined) return bulk;
-    if (firstBytes?.[0] === LOGIN_MARK && login !== undefined) return login;
-    if (firstBytes?.[0] === CALLBACK_MARK && callback !== undefined) return callback;
-    if (firstBytes?.[0] !== TLS_RECORD || securePeer === undefined) return client;
+    if (firstBytes[0] === PREFACE) return firstBytes.toString("latin1", 0, PROXY.length) === PROXY ? client : peer;
+    if (firstBytes[0] === BULK_MARK && bulk !== undefined) return bulk;
+    if (firstBytes[0] === LOGIN_MARK && login !== undefined) return login;
+    if (firstBytes[0] === CALLBACK_MARK && callback !== undefined) return callback;
+    if (firstBytes[0] !== TLS_RECORD || securePeer === undefined) return client;
     if (client === undefined) return securePeer;
     const offered = protocolsOffered(firstBytes);
     return SERVED_PROTOCOLS.some((protocol) => offered.includes(protocol)) ? securePeer : client;
   };
   const take = (bytes: Buffer): void => {
-    firstBytes = firstBytes === undefined ? bytes : Buffer.concat([firstBytes, bytes]);
+    firstBytes = Buffer.concat([firstBytes, bytes]);
     if (client !== undefined && firstBytes[0] === PREFACE && firstBytes.length < PROXY.length) return;
     const isUnclear = securePeer !== undefined && client !== undefined && firstBytes[0] === TLS_RECORD;
     if (isUnclear && protocolsOffered(firstBytes) === "more") return;
     decide();
   };
-  const gone = (): void => clearTimeout(timer);
-  const timer = setTimeout(decide, client === undefined ? NO_CLIENTS_MS : SILENCE_MS);
-  socket.on("data", take).on("error", ignore).on("close", gone).resume();
+  const endWait = (): void => {
+    clearTimeout(timer);
+    onEnd?.();
+  };
+  const timer = setTimeout(() => socket.destroy(), timerMs(silenceMs));
+  socket.on("data", take).on("error", ignore).on("close", endWait).resume();
 }
 
 function ignore(): void {

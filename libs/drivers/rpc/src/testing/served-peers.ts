@@ -2,7 +2,7 @@
 import { AppendReply, AppendRequest } from "@moldau/contracts";
 import { createPeers, type OwnedPeers, type PeersOptions } from "../peers";
 import { type LocalServices } from "../registry";
-import { startRpcServer, type RpcServer } from "../server";
+import { startRpcServer, type RpcServer, type RpcServerOptions } from "../server";
 
 const open: { stop(graceMs: number): Promise<void> }[] = [];
 const peersOpen: OwnedPeers[] = [];
@@ -14,7 +14,7 @@ afterEach(async () => {
 export async function serve(
   services: LocalServices,
   port = 0,
-  options: { silenceMs?: number } = {},
+  options: Pick<RpcServerOptions, "silenceMs" | "gate" | "others" | "idleMs"> = {},
 ): Promise<RpcServer> {
   const server = await startRpcServer({ host: "127.0.0.1", port, services, ...options });
   open.push(server);

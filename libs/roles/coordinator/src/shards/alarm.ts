@@ -18,7 +18,7 @@ export class Alarm {
     if (atMs >= this.armedForMs) return;
     this.stop();
     this.armedForMs = atMs;
-    const delayMs = timerMs(Math.max(atMs - this.nowMs(), 0));
+    const delayMs = timerMs(atMs - this.nowMs());
     this.timer = setTimeout(() => {
       this.armedForMs = Infinity;
       this.ring();
