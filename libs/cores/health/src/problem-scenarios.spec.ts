@@ -93,11 +93,11 @@ function imageIn(world: World): MetadataImage {
 }
 
 function pipelineIn(world: World): HealthFacts["pipeline"] {
-  const { missing = [], settings = [], groups, services, lostJobs, unevenPools } = world;
+  const { missing = [], settings = [], groups, services, lostJobs } = world;
   const image = imageIn(world);
   const process = { nodeId: 1, certificates: [], maxOf: () => 0, hadUncleanElection: false, busyShareMin: 0 };
   const own = [...processFindings({ ...process, ...world.process }), ...differingSettings(settings)];
-  const facts = { missing, ...mergeFacts([{ groups, services, lostJobs, unevenPools, findings: own }]) };
+  const facts = { missing, ...mergeFacts([{ groups, services, lostJobs, findings: own }]) };
   const { findings, stages, troubled, counts } = examinePipeline(facts, image, { uptimeMs: 1e6, nowMs: 1e6 });
   findings.push(
     ...stages.flatMap((stage) => stage.finding ?? []),
@@ -255,13 +255,6 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
   "brokers-down": [{ down: [3] }, started],
   "node-lost": [{ down: [3] }, started],
   "pool-empty": [{ pooled: "lost" }, { pooled: "running" }],
-  "gateways-uneven": [
-    {
-      unevenPools: [{ pool: "", busiest: { nodeId: 4, load: 500 }, lightest: { nodeId: 5, load: 200 } }],
-      options: { advises: true },
-    },
-    { unevenPools: [], options: { advises: true } },
-  ],
   "nodes-missing": [{ down: [3], options: { nodes: [3] } }, started],
   "node-unresponsive": [missing("no response"), { missing: [] }],
   "node-unreported": [missing("no listener"), { missing: [] }],

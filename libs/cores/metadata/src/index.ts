@@ -39,6 +39,7 @@ export {
   closedPortMarker,
   EPHEMERAL_MARKER,
   isMarker,
+  PAIRS_MARKER,
   PLACEMENT_MARKER,
   poolMarker,
   poolOf,

@@ -9,6 +9,9 @@ export const BROKERS_ONLY_MARKER = "brokers-only";
 /** Every gateway has this marker. While one without it runs, gateways of release 0.7 ignore racks and port offsets. */
 export const PLACEMENT_MARKER = "racks-and-offsets";
 
+/** Every standalone gateway has this marker. While one without it runs, its pool assigns brokers to gateways as release 0.7 does. */
+export const PAIRS_MARKER = "paired-brokers";
+
 /** The marker of a gateway or coordinator that the cluster forgets when it has ended. Its host is the name of the node's machine. */
 export const EPHEMERAL_MARKER = "ephemeral";
 
@@ -60,6 +63,7 @@ export function isMarker(name: string): boolean {
   return (
     name === BROKERS_ONLY_MARKER ||
     name === PLACEMENT_MARKER ||
+    name === PAIRS_MARKER ||
     name === EPHEMERAL_MARKER ||
     name === SELF_MARKER ||
     name === BROKER_PORT_MARKER ||

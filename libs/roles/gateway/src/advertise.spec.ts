@@ -1,4 +1,4 @@
-import { closedPortMarker, poolMarker, SELF_MARKER } from "@moldau/metadata";
+import { closedPortMarker, PAIRS_MARKER, poolMarker, SELF_MARKER } from "@moldau/metadata";
 import { advertise, CLIENT_SHARES, nodeOfName, shareOf, successorOf, type AdvertisedNode } from "./advertise";
 
 const node = (nodeId: number, options: Partial<AdvertisedNode> & { kafkaPort?: number } = {}): AdvertisedNode => ({
@@ -9,6 +9,7 @@ const node = (nodeId: number, options: Partial<AdvertisedNode> & { kafkaPort?: n
   rack: null,
   endpoints: new Map([
     ["RPC", { host: "10.0.0.9", port: 19092 }],
+    [PAIRS_MARKER, { host: "", port: 0 }],
     ...(options.kafkaPort ? [["PLAINTEXT", { host: `host-${nodeId}`, port: options.kafkaPort }] as const] : []),
   ]),
   ...options,
@@ -149,7 +150,7 @@ describe("sni", () => {
 it("never advertises a port that a gateway cannot open", () => {
   const addressesWith = (closedAt: string) => {
     const gateways = ["a", "b"].map((host, index) => {
-      const names = closedAt.includes(host) ? ["L", closedPortMarker("L", 1)] : ["L"];
+      const names = closedAt.includes(host) ? ["L", PAIRS_MARKER, closedPortMarker("L", 1)] : ["L", PAIRS_MARKER];
       const endpoints = new Map(names.map((name) => [name, { host, port: 9092 }]));
       return node(301 + index, { roles: ["gateway"], endpoints });
     });
@@ -167,7 +168,7 @@ describe("pools", () => {
   const gateway = (nodeId: number, marker = poolMarker("")) =>
     node(nodeId, {
       roles: ["gateway"],
-      endpoints: new Map(["L", marker].map((name) => [name, { host: String(nodeId), port: 9092 }])),
+      endpoints: new Map(["L", PAIRS_MARKER, marker].map((name) => [name, { host: String(nodeId), port: 9092 }])),
     });
 
   it("sends clients only to the standalone gateways of their pool, whatever the pins say", () => {

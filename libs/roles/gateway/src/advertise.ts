@@ -1,15 +1,6 @@
 import { type NodeId, shardOf } from "@moldau/base";
-import {
-  type Anchor,
-  anchoredGateway,
-  type ClientPlan,
-  closedPortMarker,
-  closestGateways,
-  isEphemeral,
-  isInPool,
-  portOffsetOf,
-  routeKey,
-} from "@moldau/metadata";
+import { closedPortMarker, isEphemeral, isInPool, portOffsetOf } from "@moldau/metadata";
+import { assignGateways, type Clients, isOlderGateway, type Pool } from "./pools/assign-gateways";
 
 /** How a gateway gives clients the addresses of the cluster's nodes (`moldau.advertise`). */
 export type AdvertisePolicy =
@@ -17,16 +8,10 @@ export type AdvertisePolicy =
   { kind: "self"; listener: string } | GatewayPolicy;
 
 /** Standalone gateways, each of which serves requests for every node. */
-export type GatewayPolicy = {
-  listener: string;
+export type GatewayPolicy = Clients & {
   own: Address;
-  /** The share of the clients that the addresses are for, from 0 to CLIENT_SHARES - 1. */
-  share?: number;
   /** The group of gateways that serve the same clients (`moldau.gateway.pool`). */
   pool?: string;
-  /** The gateways that the controller has chosen for single shares and brokers, in place of the hash, to balance the load. */
-  pins?: ClientPlan["pins"];
-  anchor?: Anchor | undefined;
 } & (ByPort | ByName);
 
 /** A node is at the bootstrap port + its offset, which is its id by default. */
@@ -43,11 +28,6 @@ interface ByName {
 
 /** Clients are divided into this many shares, so that the clients of one node spread over more than one gateway. */
 export const CLIENT_SHARES = 256;
-/**
- * Shares that are equal modulo this number have the same hash. Gateways of release 0.7 use this number too, and all
- * gateways must compute the same addresses during a rolling upgrade.
- */
-export const HASHED_SHARES = 16;
 
 /** The share of a client: the same for all of its connections, at every gateway. */
 export function shareOf(clientId: string | null, clientHost: string): number {
@@ -113,13 +93,11 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
   const fenced: AdvertisedEndpoint[] = [];
   const sorted = [...nodes].sort((a, b) => a.nodeId - b.nodeId);
   const gateways = policy.kind === "self" ? [] : gatewaysOf(sorted, policy);
-  const brokerIds = sorted.filter(({ roles }) => roles.includes("broker")).map(({ nodeId }) => nodeId);
-  const placeOf = placement(sorted);
-  const addressOf =
-    policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses({ gateways, brokerIds }, placeOf, policy);
-  for (const node of sorted) {
+  const brokers = sorted.filter(({ roles }) => roles.includes("broker"));
+  const pool = { brokers, gateways, hasOlderGateway: gateways.some(isOlderGateway) };
+  const addressOf = policy.kind === "self" ? ownListener(policy.listener) : gatewayAddresses(pool, policy);
+  for (const node of brokers) {
     const { nodeId, rack } = node;
-    if (!node.roles.includes("broker")) continue;
     const address = addressOf(node);
     if (!address) continue;
     const endpoint = { nodeId, host: address.host, port: address.port, rack };
@@ -130,6 +108,7 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
   const live = new Set(sorted.filter((node) => !node.fenced).map((node) => node.nodeId));
   const standInFor = (nodeId: NodeId) =>
     endpoints.get(nodeId) ?? (live.has(nodeId) ? all[nodeId % all.length] : undefined);
+  let beforeStops: Map<NodeId, AdvertisedNode> | undefined;
   return {
     all: () => all,
     fenced: () => fenced,
@@ -138,8 +117,8 @@ export function advertise(nodes: Iterable<AdvertisedNode>, policy: AdvertisePoli
     unmovedStandInFor(nodeId) {
       const usual = standInFor(nodeId);
       if (usual === undefined || policy.kind === "self") return usual;
-      const isUnmoved = (each: AdvertisedEndpoint) =>
-        !preferredGateway(gateways, placeOf(each.nodeId), policy)?.inControlledShutdown;
+      const assigned = (beforeStops ??= assignGateways(pool, { ...policy, anchor: undefined }));
+      const isUnmoved = ({ nodeId }: AdvertisedEndpoint) => !assigned.get(nodeId)?.inControlledShutdown;
       return [usual, ...all].find(isUnmoved) ?? usual;
     },
   };
@@ -157,68 +136,35 @@ export function isAddressable(node: Pick<AdvertisedNode, "roles" | "endpoints">)
 /** What decides a node's address at standalone gateways. */
 interface Place {
   readonly nodeId: NodeId;
-  readonly rack: string | null;
   readonly portOffset: number;
 }
 
-/** Returns a function that looks up a node's rack and port offset. */
+/** Returns a function that looks up a node's port offset. */
 export function placement(nodes: readonly AdvertisedNode[]): (nodeId: NodeId) => Place {
   const placed = new Map(nodes.map((node) => [node.nodeId, node]));
-  return (nodeId) => {
-    const node = placed.get(nodeId);
-    return { nodeId, rack: node?.rack ?? null, portOffset: portOffsetOf(nodeId, node?.endpoints.keys() ?? []) };
-  };
+  return (nodeId) => ({ nodeId, portOffset: portOffsetOf(nodeId, placed.get(nodeId)?.endpoints.keys() ?? []) });
 }
 
 function ownListener(listener: string) {
   return ({ endpoints }: AdvertisedNode): Address | undefined => endpoints.get(listener);
 }
 
-function gatewayAddresses(
-  { gateways, brokerIds }: { gateways: readonly AdvertisedNode[]; brokerIds: readonly NodeId[] },
-  placeOf: (nodeId: NodeId) => Place,
-  policy: GatewayPolicy,
-) {
-  const serving = gateways.filter(isServing);
-  const pool = { gateways: serving, brokerIds, rackOf: (brokerId: NodeId) => placeOf(brokerId).rack };
+function gatewayAddresses(pool: Pool<AdvertisedNode>, policy: GatewayPolicy) {
+  const assigned = assignGateways({ ...pool, gateways: pool.gateways.filter(isServing) }, policy);
+  const placeOf = placement(pool.brokers);
   return ({ nodeId }: AdvertisedNode): Address => {
-    const place = placeOf(nodeId);
-    // A gateway that cannot open a node's port registers a marker endpoint with this name, which has its bootstrap address.
-    const closed = closedPortMarker(policy.listener, nodeId);
-    const open = serving.filter(({ endpoints }) => !endpoints.has(closed));
-    const available = open.length > 0 ? open : serving;
-    const gateway = policy.anchor
-      ? anchoredGateway(pool, policy.anchor, nodeId, available)
-      : preferredGateway(available, place, policy);
-    // If no gateway has the node's port, a bootstrap port stands in: it routes records to every leader.
+    const endpoints = assigned.get(nodeId)?.endpoints;
+    // If no gateway has the node's port, a bootstrap port stands in: it routes records to every leader. The marker of the closed
+    // port has that address.
     return (
-      gateway?.endpoints.get(closed) ?? addressAt(gateway?.endpoints.get(policy.listener) ?? policy.own, place, policy)
+      endpoints?.get(closedPortMarker(policy.listener, nodeId)) ??
+      addressAt(endpoints?.get(policy.listener) ?? policy.own, placeOf(nodeId), policy)
     );
   };
 }
 
 function isServing({ fenced, inControlledShutdown }: AdvertisedNode): boolean {
   return !fenced && !inControlledShutdown;
-}
-
-/**
- * Assigns a node to a gateway by rendezvous hashing, separately for each share of the clients: when gateways come and
- * go, few addresses change. A pin of the pool's plan takes precedence.
- */
-function preferredGateway(
-  gateways: readonly AdvertisedNode[],
-  { nodeId, rack }: Place,
-  { share = 0, pins }: GatewayPolicy,
-): AdvertisedNode | undefined {
-  const key = nodeId ^ Math.imul(share % HASHED_SHARES, 0x27d4eb2f);
-  const pinned = pins?.[routeKey({ share, brokerId: nodeId })];
-  let chosen: { hash: number; gateway: AdvertisedNode } | undefined;
-  for (const gateway of closestGateways(gateways, rack)) {
-    if (gateway.nodeId === pinned) return gateway;
-    const hash = hashOf(key, gateway.nodeId);
-    if (chosen === undefined || hash > chosen.hash) chosen = { hash, gateway };
-  }
-  return chosen?.gateway;
 }
 
 /** The address of a node at the gateway with this bootstrap address. */
@@ -242,14 +188,6 @@ export function successorOf(
     .flatMap(({ endpoints }) => endpoints.get(listener) ?? []);
   if (others.length === 0) return undefined;
   return others.some(({ host, port }) => host === own.host && port === own.port) ? "same address" : "other address";
-}
-
-/** Hashes a pair of node ids to 32 bits, with the same result in every process. */
-function hashOf(nodeId: NodeId, gatewayId: NodeId): number {
-  let hash = Math.imul(nodeId, 0x9e3779b1) ^ Math.imul(gatewayId, 0x85ebca77);
-  hash = Math.imul(hash ^ (hash >>> 15), 0x2c1b3c6d);
-  hash = Math.imul(hash ^ (hash >>> 12), 0x297a2d39);
-  return (hash ^ (hash >>> 15)) >>> 0;
 }
 
 /** The node that a host name of this gateway stands for; undefined for any other name, or none, which is for bootstrapping. */

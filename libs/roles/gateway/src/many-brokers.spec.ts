@@ -1,5 +1,5 @@
 import { SeededRandom } from "@moldau/base";
-import { applyRecords, type MetadataImage, portOffsetMarker, record } from "@moldau/metadata";
+import { applyRecords, type MetadataImage, PAIRS_MARKER, portOffsetMarker, record } from "@moldau/metadata";
 import { ApiKey, readMetadataResponse, writeMetadataRequest, writeMetadataResponse } from "@moldau/protocol";
 import { advertise, type AdvertisedNode, CLIENT_SHARES } from "./advertise";
 import { encodedTopicsFor } from "./encoded-topics";
@@ -18,7 +18,7 @@ describe("addresses", () => {
     inControlledShutdown: false,
     endpoints: new Map(names.map((name) => [name, { host: `${rack}-${nodeId}`, port: 9092 }])),
   });
-  const gateway = (id: number, rack: string) => node(id, "gateway", rack, "L");
+  const gateway = (id: number, rack: string) => node(id, "gateway", rack, "L", PAIRS_MARKER);
   const broker = node(57_001, "broker", "a", portOffsetMarker(8));
   const addresses = (...nodes: AdvertisedNode[]) => {
     const ofShares = Array.from({ length: CLIENT_SHARES }, (_, share) =>

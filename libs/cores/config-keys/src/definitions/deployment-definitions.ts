@@ -99,9 +99,8 @@ export const deploymentRows = {
   },
   "moldau.gateway.balance.enable": {
     type: "boolean",
-    default: false,
-    documentation:
-      "Whether clients are moved between the standalone gateways of a pool to even out their load. The default is true for a gateway that is ephemeral or in a named pool.",
+    default: true,
+    documentation: "Whether clients are moved between the standalone gateways of a pool to even out their load.",
     mode: "cluster-wide",
   },
   "moldau.node.ephemeral": {

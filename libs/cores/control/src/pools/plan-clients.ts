@@ -59,6 +59,8 @@ function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan,
     .filter(({ route, peers }) => route.load > 0 && !plan.crowds.includes(route.share) && isUneven(peers))
     .sort((a, b) => b.route.load - a.route.load);
   const pins = new Map(Object.entries(plan.pins));
+  const placed = planned.flatMap((gateway) => gateway.routes.map((route) => ({ route, gateway })));
+  const byShare = Map.groupBy(placed, ({ route }) => route.share);
   let moved = 0;
   for (const { route, from, peers } of movable) {
     const to = lightestOf(peers);
@@ -67,6 +69,10 @@ function pinRoutes({ gateways, plan, rackOf, isUneven }: Pool): Pick<ClientPlan,
     const gapMin = Math.max(1.5 * route.load, GAIN_MIN * mean);
     if (from.total <= mean || from.total - to.total < gapMin) continue;
     if (pins.size >= PINS_MAX && !pins.has(routeKey(route))) continue;
+    const ofShare = byShare.get(route.share)!;
+    // The gateways would override a pin that leaves a client with one gateway for all its brokers.
+    if (ofShare.length > 1 && ofShare.every((each) => each.route === route || each.gateway === to)) continue;
+    ofShare.find((each) => each.route === route)!.gateway = to;
     pins.set(routeKey(route), to.nodeId);
     from.total -= route.load;
     to.total += route.load;

@@ -54,6 +54,15 @@ it.each([
   ["clients of the only gateway in the broker's rack", gateway(0, clients(100), { rack: "a" })],
 ])("does not move %s", (_what, busy) => expect(planFor(busy, gateway(1, []))).toBeUndefined());
 
+it("leaves no client with all its brokers at one gateway", () => {
+  const routes = (brokerId: number, load: number) => clients(40, () => load).map((route) => ({ ...route, brokerId }));
+  const pool = { brokerIds: [1, 2, 3], plan: NO_CLIENT_PLAN, rackOf: () => null, isUneven: () => true };
+  expect(planClients({ ...pool, gateways: [gateway(0, routes(1, 9)), gateway(1, routes(2, 1))] })).toBeUndefined();
+  const gateways = [gateway(0, [...routes(1, 9), ...routes(2, 9)], { total: 5_000 }), gateway(1, routes(3, 1))];
+  const shares = Object.keys(planClients({ ...pool, gateways })!.pins).map((key) => parseInt(key));
+  expect(shares).toEqual(routes(1, 9).map(({ share }) => share));
+});
+
 it("moves a part of the clients that cannot be told apart", () => {
   const crowd = gateway(0, [{ share: 7, brokerId: 1, load: 100, connections: 100 }]);
   expect(planFor(crowd, gateway(1, []))).toEqual({
@@ -144,20 +153,6 @@ it.each([
   expect(plans).toBe(plansInAnHour);
 });
 
-it("warns once instead of moving clients, until every gateway has enabled balancing", () => {
-  const image = imageWith({ markers: [poolMarker("")] }, { markers: [poolMarker("")] });
-  const balance = new PoolBalance("");
-  let nowMs = 0;
-  const actionsWith = (keepsClients: boolean) =>
-    Array.from({ length: 100 }, () => (nowMs += LOAD_REPORT_INTERVAL_MS)).flatMap((atMs) =>
-      [gateway(0, clients(40)), { keepsClients, ...gateway(1, []) }].flatMap(
-        (load) => balance.report(image, load.nodeId, load, atMs) ?? [],
-      ),
-    );
-  expect(actionsWith(true)).toEqual([{ kind: "warn", gatewayIds: [1] }]);
-  expect(actionsWith(false)[0]?.kind).toBe("move");
-});
-
 /** Runs a pool for an hour. `loadOf` is a gateway's load as a multiple of the usual one. Returns the seconds of the plans. */
 function plansOf(length: number, loadOf: (nodeId: number, seconds: number) => number): number[] {
   const image = imageWith(...Array.from({ length }, () => ({ markers: [poolMarker("")] })));
@@ -201,26 +196,4 @@ it("moves clients once a large imbalance has lasted, and sooner after a change o
 it("finishes a correction below the threshold that began it", () => {
   const deviationAt = (seconds: number) => (seconds < 25 ? 0.4 : seconds < 40 ? 0.15 : 0.1);
   expect(plansOf(2, (nodeId, seconds) => 1 + (nodeId === 0 ? 1 : -1) * deviationAt(seconds))).toEqual([21, 30, 39]);
-});
-
-it.each([
-  ["is set to true", [gateway(0, clients(40)), gateway(1, [])]],
-  ["is set to false, which ends the reports", []],
-])("reports an uncorrected imbalance until the key %s", (_what, later) => {
-  const image = imageWith({ markers: [poolMarker("")] }, { markers: [poolMarker("")] });
-  const balance = new PoolBalance("");
-  let nowMs = 0;
-  const after = (rounds: number, loads: LoadedGateway[], keepsClients: boolean) => {
-    for (let i = 0; i < rounds; i++, nowMs += LOAD_REPORT_INTERVAL_MS)
-      for (const load of loads) balance.report(image, load.nodeId, { keepsClients, ...load }, nowMs);
-    return balance.uncorrected(nowMs);
-  };
-  const uneven = [gateway(0, clients(40)), gateway(1, clients(16))];
-  expect(after(5, uneven, true)).toBeUndefined();
-  expect(after(5, uneven, true)).toEqual({
-    pool: "",
-    busiest: { nodeId: 0, load: 40 },
-    lightest: { nodeId: 1, load: 16 },
-  });
-  expect(after(3, later, false)).toBeUndefined();
 });

@@ -28,7 +28,7 @@ it("finds no problem in a healthy cluster", () => {
 });
 
 it("gives advice only to the doctor", () => {
-  const findings = ["gateways-uneven", "of-a-later-release"].map((id) => ({
+  const findings = ["cluster-creation-allowed", "of-a-later-release"].map((id) => ({
     id,
     check: "gateways",
     level: "warning",
@@ -36,7 +36,7 @@ it("gives advice only to the doctor", () => {
   }));
   const facts = { ...well, pipeline: { findings, counts: {} } } as HealthFacts;
   expect(assessHealth(facts).warnings).toEqual(["of-a-later-release"]);
-  expect(assessHealth(facts, { advises: true }).warnings).toEqual(["gateways-uneven", "of-a-later-release"]);
+  expect(assessHealth(facts, { advises: true }).warnings).toEqual(["cluster-creation-allowed", "of-a-later-release"]);
 });
 
 it("reports a full disk as unhealthy", () => {

@@ -122,13 +122,11 @@ export function examinePipeline(
     replication: sumOf([...image.topicsByName.values()], ({ partitions }) => partitions.length),
   };
   for (const { check } of owners) if (check) counts[check] = (counts[check] ?? 0) + 1;
-  const names = nodeNamesOf(image);
-  const nodes = Array.from(names, ([nodeId, name]) => ({ nodeId, name }));
+  const nodes = Array.from(nodeNamesOf(image), ([nodeId, name]) => ({ nodeId, name }));
   // A process knows only its id. The subject remains the id, for scripts.
   const named = (found: HealthFinding) => ({ ...found, message: withNodeNames(found.message, nodes) });
   const findings = [
     ...facts.findings.map(named),
-    ...facts.unevenPools.map((pool) => unevenFinding(pool, names)),
     ...certificates.flatMap((each) => certificateFindings(each).map((found) => ownedBy(found, image, each.groupId))),
     ...nodeFindings(image),
     ...lossFindings(image),
@@ -261,14 +259,6 @@ function* nodeFindings({ brokers, topicsByName }: MetadataImage): Generator<Heal
   }
   if (nodes.some(({ roles, fenced }) => !fenced && roles.includes("coordinator"))) return;
   yield* findingsFor(GROUP_CHECKS, "groups-unexamined", {});
-}
-
-function unevenFinding(
-  { pool, busiest, lightest }: GatheredFacts["unevenPools"][number],
-  names: ReadonlyMap<number, string>,
-): HealthFinding {
-  const shown = ({ nodeId, load }: typeof busiest) => ({ name: names.get(nodeId) ?? String(nodeId), load });
-  return finding("gateways-uneven", { subject: pool, busiest: shown(busiest), lightest: shown(lightest) });
 }
 
 /** Reports a node that has sent no facts, under every check that lacks them. */

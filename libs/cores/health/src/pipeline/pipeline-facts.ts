@@ -50,11 +50,6 @@ export interface ServiceSighting {
   isCopy?: boolean | undefined;
 }
 
-/** A lasting imbalance among gateways that may not move their clients. Loads are in requests per second. */
-interface UnevenPool extends Record<"busiest" | "lightest", { nodeId: NodeId; load: number }> {
-  pool: string;
-}
-
 export interface PipelineFacts {
   findings: HealthFinding[];
   flows: ClientFlow[];
@@ -71,7 +66,6 @@ export interface PipelineFacts {
   /** One entry for each certificate that was checked. */
   certificateDays: number[];
   settings: SettingDigest[];
-  unevenPools: UnevenPool[];
 }
 
 export interface GatheredFacts extends PipelineFacts {
@@ -93,6 +87,5 @@ export function mergeFacts(parts: readonly Partial<PipelineFacts>[]): PipelineFa
     lostJobs: all("lostJobs"),
     certificateDays: all("certificateDays"),
     settings: all("settings"),
-    unevenPools: all("unevenPools"),
   };
 }

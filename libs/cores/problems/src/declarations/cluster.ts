@@ -6,12 +6,9 @@ import { verbatim } from "../problem";
 type Node = { nodeId: number };
 type NodeWithRoles = Node & { roles: readonly string[] };
 type NodeIds = { ids: readonly number[] };
-type Loaded = { name: string; load: number };
 type Failure = { what: string; error: string };
 
 const nodeTitle = ({ nodeId, roles }: NodeWithRoles) => `node ${nodeId} (${roles.join(", ")})`;
-const loadRatio = (busiest: Loaded, { name, load }: Loaded) =>
-  `${busiest.load < 10 * load ? (busiest.load / load).toFixed(1) : "more than 10"} times the load of gateway ${name}`;
 const LOST_NODE =
   "Start it. If it is gone for good, run `moldau broker decommission NODE` for a broker, and otherwise `moldau kafka-cluster unregister --bootstrap-server HOST:PORT --id NODE`. If fewer brokers would remain than a topic has replicas, add a broker first, or start the lost one with an empty disk.";
 const MAJORITY =
@@ -115,19 +112,6 @@ export const CLUSTER_PROBLEMS = {
     cause: "The last gateway of a pool is lost.",
     remedy: "Start a gateway in that pool.",
     page: "operations/gateways.md#adding-and-removing-gateways",
-  },
-  "gateways-uneven": {
-    checks: ["gateways"],
-    level: "warning",
-    isSelfContained: true,
-    isAdvice: true,
-    text: ({ busiest, lightest }: { subject: string; busiest: Loaded; lightest: Loaded }) =>
-      `gateway ${busiest.name} has ${loadRatio(busiest, lightest)}; if your clients retry, run moldau config set broker all moldau.gateway.balance.enable=true`,
-    cause:
-      "The load of a standalone gateway stays more than 18 % from the mean of its pool. Moving clients would correct that, but `moldau.gateway.balance.enable` is not set. Only the doctor reports this.",
-    remedy:
-      "If your clients retry, run `moldau config set broker all moldau.gateway.balance.enable=true`. Set the key to `false` to accept the imbalance.",
-    page: "operations/gateways.md#balancing-clients",
   },
   "gateway-port-unavailable": {
     checks: ["gateways"],

@@ -16,7 +16,7 @@ import { reportWaiting } from "./report-waiting";
 import { serverHelp } from "./server-help";
 import { reportStatus } from "./server-status";
 import { stopTimes } from "./stop-times";
-import { withBalancingDefault, withNodeId } from "../registration/ephemeral-node";
+import { withNodeId } from "../registration/ephemeral-node";
 import type { Role } from "../role";
 
 /** After an ordinary start, the admin port opens last. A node without a quorum opens it after this time, to report what it waits for. */
@@ -91,7 +91,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
       `no role to run: give --roles or process.roles; see ${options.program} --help${hints.join("")}`,
     );
   }
-  const config = withBalancingDefault(withNodeId(translated, names), names);
+  const config = withNodeId(translated, names);
 
   refuseDataOfKafka(config);
   if (names.includes("controller") && isForKafkaImage(file)) formatOnce(directoriesOf(config).slice(0, 1));

@@ -1,5 +1,5 @@
 import { loadConfig } from "@moldau/config";
-import { withBalancingDefault, withNodeId } from "./ephemeral-node";
+import { withNodeId } from "./ephemeral-node";
 
 const configOf = (role: string, keys: Record<string, string> = {}) =>
   withNodeId(loadConfig({ overrides: new Map(Object.entries(keys)) }), [role]);
@@ -21,14 +21,4 @@ it("leaves a node with an id as it is", () => {
 it("never makes a node with data ephemeral", () => {
   expect(() => configOf("broker")).toThrow("node.id is not set");
   expect(() => configOf("controller", { "node.id": "1", "moldau.node.ephemeral": "true" })).toThrow("has data");
-});
-
-it.each<[Record<string, string>, boolean]>([
-  [{ "node.id": "7" }, false],
-  [{}, true],
-  [{ "node.id": "7", "moldau.gateway.pool": "batch" }, true],
-  [{ "moldau.gateway.balance.enable": "false" }, false],
-])("balances the clients of a gateway with %j: %s", (keys, isOn) => {
-  const config = withBalancingDefault(configOf("gateway", keys), ["gateway"]);
-  expect(config.boolean("moldau.gateway.balance.enable")).toBe(isOn);
 });

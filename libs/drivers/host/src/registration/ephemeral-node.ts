@@ -25,15 +25,3 @@ export function withNodeId(config: LoadedConfig, roles: readonly string[]): Load
   if (roles.includes("gateway") && !config.isSet("moldau.advertise")) settings.set("moldau.advertise", "ports");
   return withSettings(config, settings);
 }
-
-/**
- * Enables the balancing of clients among gateways by default, if the gateway is ephemeral or in a named pool. Other gateways
- * keep it off, because their deployments may have clients that do not retry, and moving such a client fails one of its
- * requests.
- */
-export function withBalancingDefault(config: LoadedConfig, roles: readonly string[]): LoadedConfig {
-  const key = "moldau.gateway.balance.enable";
-  if (!roles.includes("gateway") || config.isSet(key)) return config;
-  const isOn = config.boolean("moldau.node.ephemeral") || config.string("moldau.gateway.pool") !== "";
-  return isOn ? withSettings(config, new Map([[key, "true"]])) : config;
-}

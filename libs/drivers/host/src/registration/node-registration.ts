@@ -8,6 +8,7 @@ import {
   clusterFeatures,
   EPHEMERAL_MARKER,
   historyIdOf,
+  PAIRS_MARKER,
   PLACEMENT_MARKER,
   poolMarker,
   portOffsetMarker,
@@ -161,10 +162,10 @@ function markersOf(
   [first]: readonly Endpoint[],
 ): Endpoint[] {
   const names = roles.includes("gateway") ? [BROKERS_ONLY_MARKER, PLACEMENT_MARKER] : [];
-  if (roles.includes("gateway"))
-    names.push(
-      config.string("moldau.advertise") === "self" ? SELF_MARKER : poolMarker(config.string("moldau.gateway.pool")),
-    );
+  if (roles.includes("gateway")) {
+    const isStandalone = config.string("moldau.advertise") !== "self";
+    names.push(...(isStandalone ? [poolMarker(config.string("moldau.gateway.pool")), PAIRS_MARKER] : [SELF_MARKER]));
+  }
   if (!roles.includes("broker") && config.boolean("moldau.node.ephemeral")) names.push(EPHEMERAL_MARKER);
   const portOffset = config.number("moldau.node.port.offset");
   if (portOffset > 0) names.push(portOffsetMarker(portOffset));

@@ -16,17 +16,13 @@ interface Parts {
 
 /**
  * Returns the handler for the load reports of standalone gateways. A *pool* is the gateways that serve the same clients. If
- * the load of a pool is uneven, the active controller stores a plan in the metadata, by which the gateways move clients, or
- * logs a warning if moving is not enabled.
+ * the load of a pool is uneven, the active controller stores a plan in the metadata, by which the gateways move clients.
  */
 export function clientBalancing(
-  { clock, telemetry, facts }: Pick<RoleContext, "clock" | "telemetry" | "facts">,
+  { clock, telemetry }: Pick<RoleContext, "clock" | "telemetry">,
   { metadata, queue, quorum }: Parts,
 ): Service<typeof ControllerDefinition>["reportClientLoad"] {
   const pools = new Map<string, PoolBalance>();
-  facts?.provide(() => ({
-    unevenPools: [...pools.values()].flatMap((pool) => pool.uncorrected(clock.monotonicMs()) ?? []),
-  }));
   quorum.onLeadership(() => pools.clear());
   metadata.onChange(({ nodes, after }) => {
     if (nodes.size > 0)
@@ -37,15 +33,10 @@ export function clientBalancing(
     if (quorum.isActive && gateway?.fenced === false) {
       const pool = poolOf(gateway);
       if (!pools.has(pool)) pools.set(pool, new PoolBalance(pool));
-      const action = pools.get(pool)!.report(metadata.image, load.nodeId, load, clock.monotonicMs());
-      if (action?.kind === "move") {
-        await queue.decide((image) => ({ records: clientPlanRecords(image, pool, action.plan), reply: undefined }));
+      const plan = pools.get(pool)!.report(metadata.image, load.nodeId, load, clock.monotonicMs());
+      if (plan !== undefined) {
+        await queue.decide((image) => ({ records: clientPlanRecords(image, pool, plan), reply: undefined }));
         telemetry.log.info({ pool }, "moving clients to the gateways with less load");
-      } else if (action?.kind === "warn") {
-        telemetry.log.warn(
-          { pool, gatewayIds: action.gatewayIds },
-          "the load of the gateways is uneven: if your clients retry, run moldau config set broker all moldau.gateway.balance.enable=true; false turns this warning off",
-        );
       }
     }
     return { errorCode: quorum.isActive ? KafkaError.NONE : KafkaError.NOT_CONTROLLER, leaderId: quorum.leaderId };

@@ -18,7 +18,7 @@ export function isLibrdkafka({ softwareName = "" }: Named): boolean {
 
 /**
  * Whether a client closes a working connection when the metadata has a new address for its broker. librdkafka and kafkajs,
- * which reports no name, do. Java's client does not. A wrong guess only makes a plan for the pool less exact.
+ * which reports no name, do. Java's client does not.
  */
 export function followsMetadata(client: Named): boolean {
   return client.softwareName === undefined || isLibrdkafka(client);

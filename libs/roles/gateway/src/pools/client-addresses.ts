@@ -17,7 +17,6 @@ import {
   type AdvertisedEndpoints,
   type AdvertisedNode,
   type AdvertisePolicy,
-  HASHED_SHARES,
   placement,
 } from "../advertise";
 import type { Call } from "../requests/call";
@@ -38,7 +37,6 @@ export class ClientAddresses {
   readonly gatewayIds: readonly NodeId[];
   readonly #nodes: MetadataImage["brokers"];
   readonly #storedPlans: ReadonlyMap<string, string>;
-  readonly #pinnedShares: ReadonlySet<number>;
   readonly #placeOf: ReturnType<typeof placement>;
   readonly #byListener = new Map<string, Map<number | string, AdvertisedEndpoints>>();
 
@@ -50,7 +48,6 @@ export class ClientAddresses {
     this.gatewayIds = runningGateways(image, owner.pool).map(({ nodeId }) => nodeId);
     this.#nodes = image.brokers;
     this.#storedPlans = storedClientPlans(image);
-    this.#pinnedShares = new Set(Object.keys(this.plan.pins).map((key) => parseInt(key)));
     this.#placeOf = placement([...image.brokers.values()]);
   }
 
@@ -60,6 +57,16 @@ export class ClientAddresses {
    */
   holdFor(image: MetadataImage): boolean {
     return this.#nodes === image.brokers && this.#storedPlans === storedClientPlans(image);
+  }
+
+  /** Whether the running gateways and the plans are those of `earlier`, so that only other nodes have changed. */
+  hasPoolOf(earlier: ClientAddresses): boolean {
+    const { gatewayIds } = this;
+    return (
+      this.#storedPlans === earlier.#storedPlans &&
+      gatewayIds.length === earlier.gatewayIds.length &&
+      gatewayIds.every((id) => this.#nodes.get(id) === earlier.#nodes.get(id))
+    );
   }
 
   /** `crowdMove`: the move that is in progress, if any. */
@@ -75,10 +82,7 @@ export class ClientAddresses {
       known = new Map();
       this.#byListener.set(listener, known);
     }
-    const isPinned = this.#pinnedShares.has(share);
-    // Shares without pins have the same addresses if they are equal modulo `HASHED_SHARES`, so they use one cache entry.
-    const shareKey = isPinned ? HASHED_SHARES + share : share % HASHED_SHARES;
-    const key = anchor ? `${anchor.brokerId} ${anchor.gatewayId}` : shareKey;
+    const key = anchor ? `${anchor.brokerId} ${anchor.gatewayId}` : share;
     let endpoints = known.get(key);
     if (endpoints === undefined) {
       const policy = Object.assign({}, this.owner.policyOf(listener), {

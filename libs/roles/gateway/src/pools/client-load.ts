@@ -41,7 +41,7 @@ export function countLoad(
 export function takeLoad(
   origins: Iterable<Origin>,
   { addresses, balanced, seconds }: { addresses: ClientAddresses; balanced: readonly string[]; seconds: number },
-): Omit<ClientLoadRequest, "nodeId" | "sharedAddress" | "keepsClients"> {
+): Omit<ClientLoadRequest, "nodeId" | "sharedAddress"> {
   const sums = { total: 0, shared: 0, connections: 0 };
   const routes = new Map<string, RouteLoad & { following: number }>();
   for (const origin of origins) {

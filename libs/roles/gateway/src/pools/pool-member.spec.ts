@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { ZERO_UUID } from "@moldau/base";
 import { quietPeriod, until } from "@moldau/e2e-support";
-import { imageOf, record } from "@moldau/metadata";
-import { HASHED_SHARES } from "../advertise";
+import { applyRecords, imageOf, PAIRS_MARKER, record } from "@moldau/metadata";
+import { CLIENT_SHARES } from "../advertise";
 import type { Gateway } from "../gateway";
 import type { ClientInformation } from "../requests/call";
 import { ClientAddresses } from "./client-addresses";
@@ -40,7 +40,7 @@ function viewWith(state: State) {
       brokerId,
       incarnationId: ZERO_UUID,
       brokerEpoch: 1,
-      endPoints: [{ name: policy.listener, host: HOST, port, securityProtocol: 0 }],
+      endPoints: [policy.listener, PAIRS_MARKER].map((name) => ({ name, host: HOST, port, securityProtocol: 0 })),
       rack: null,
       fenced,
       inControlledShutdown,
@@ -68,17 +68,17 @@ function changeOther(from: State, to: State, name: Named = { softwareName: "libr
     ...viewWith(from),
     context: { nodeId: 301 },
     clock: { monotonicMs: () => 0 },
-    config: { boolean: () => false, isSet: () => true },
+    config: { boolean: () => false },
     redirects: { redirectOnce: ({ share }: ClientInformation) => prompted.push(share!) },
   };
-  const origins = Array.from({ length: HASHED_SHARES }, (_, share) => ({
+  const origins = Array.from({ length: CLIENT_SHARES }, (_, share) => ({
     listener: policy.listener,
     targetNode: undefined,
     client: { port: share, share, carriesRecords: true, ...name },
   }));
   const usingOther = origins
     .filter((origin) =>
-      viewWith({})
+      viewWith({ third: from.third ?? fenced })
         .addresses.forClient(origin)
         .all()
         .some(({ nodeId, port }) => port === otherPort + nodeId),
@@ -97,10 +97,41 @@ it.each([
   ["after a broker", { broker: fenced }, { ...fenced, broker: fenced }],
   ["with a broker", {}, { ...fenced, broker: fenced }],
 ])("prompts exactly the clients of a gateway that is lost %s to request metadata", async (_, from, to) => {
-  const { prompted, usingOther } = changeOther(from, to);
+  // With a third gateway, some clients do not use the lost one.
+  const { prompted, usingOther } = changeOther({ ...from, third: {} }, { ...to, third: {} });
   await until("clients are prompted", () => prompted.length > 0);
   expect(prompted).toEqual(usingOther);
-  expect(usingOther.length).toBeLessThan(HASHED_SHARES);
+  expect(usingOther.length).toBeLessThan(CLIENT_SHARES);
+});
+
+it("moves no connection if only the brokers change, although addresses do", () => {
+  jest.useFakeTimers();
+  const first = viewWith({});
+  const leave = jest.fn();
+  const gateway = {
+    ...first,
+    context: { nodeId: 301, peers: { controller: () => ({ reportClientLoad: () => undefined }) } },
+    clock: { monotonicMs: () => performance.now() },
+    config: { boolean: () => true },
+  };
+  const connections = Array.from({ length: CLIENT_SHARES }, (_, share) => ({
+    closed: false,
+    leave,
+    data: {
+      listener: policy.listener,
+      targetNode: 2,
+      client: { port: 1, share, carriesRecords: true, softwareName: "java" },
+    },
+  })).filter(({ data }) => !first.addresses.isElsewhere(data));
+  member = new PoolMember(gateway as unknown as Gateway, { connections }, [policy]);
+  const removal = record("UnregisterBrokerRecord", { brokerId: 1, brokerEpoch: 1 });
+  gateway.image = applyRecords(first.image, [removal], { offset: 10, epoch: 1 }).image;
+  gateway.addresses = new ClientAddresses(gateway.image, { nodeId: 301, pool: "", policyOf: () => policy });
+  member.follow();
+  jest.advanceTimersByTime(60_000);
+  jest.useRealTimers();
+  expect(connections.some(({ data }) => gateway.addresses.isElsewhere(data))).toBe(true);
+  expect(leave).not.toHaveBeenCalled();
 });
 
 it("rejects no request of kafkajs, which could drop its records", async () => {
@@ -130,6 +161,7 @@ describe("when gateways join", () => {
   /** Connects one client of each share to broker 1 at this gateway, which is alone. */
   function connectClients(name: Named) {
     const moved = new Set<number>();
+    const closed: number[] = [];
     const gateway = {
       ...viewWith(fenced),
       context: { nodeId: 301, peers: { controller: () => ({ reportClientLoad: () => undefined }) } },
@@ -137,9 +169,9 @@ describe("when gateways join", () => {
       config: { boolean: () => true },
       redirects: { redirectOnce: ({ share }: ClientInformation) => moved.add(share!) },
     };
-    const connections = Array.from({ length: HASHED_SHARES }, (_, share) => ({
+    const connections = Array.from({ length: CLIENT_SHARES }, (_, share) => ({
       closed: false,
-      leave: () => moved.add(share),
+      leave: () => void (moved.add(share), closed.push(share)),
       data: { listener: policy.listener, targetNode: 1, client: { port: share, share, carriesRecords: true, ...name } },
     }));
     member = new PoolMember(gateway as unknown as Gateway, { connections }, [policy]);
@@ -151,7 +183,7 @@ describe("when gateways join", () => {
       new Set(
         connections.filter(({ data }) => gateway.addresses.isElsewhere(data)).map(({ data }) => data.client.share),
       );
-    return { moved, change, elsewhere };
+    return { moved, closed, change, elsewhere };
   }
 
   it("moves a Java client at once", () => {
@@ -162,8 +194,11 @@ describe("when gateways join", () => {
     expect(moved).toEqual(elsewhere());
   });
 
-  it("moves kafkajs only after the last gateway has joined", () => {
-    const { moved, change, elsewhere } = connectClients({});
+  it.each([
+    ["kafkajs", {}],
+    ["librdkafka", { softwareName: "confluent-kafka-python" }],
+  ])("moves %s only after the last gateway has joined, and closes no connection", (_, name) => {
+    const { moved, closed, change, elsewhere } = connectClients(name);
     change({});
     jest.advanceTimersByTime(4_000);
     change({ third: {} });
@@ -172,5 +207,6 @@ describe("when gateways join", () => {
     jest.advanceTimersByTime(1_100);
     expect(moved.size).toBeGreaterThan(0);
     expect(moved).toEqual(elsewhere());
+    expect(closed).toEqual([]);
   });
 });

@@ -4,7 +4,7 @@ import type { Connection } from "@moldau/net";
 import { probeAddress } from "@moldau/rpc";
 import { type AdvertisedNode, type GatewayPolicy, successorOf } from "../advertise";
 import type { Gateway } from "../gateway";
-import { keepsAddresses } from "../handover/client-families";
+import { followsMetadata, keepsAddresses } from "../handover/client-families";
 import type { ClientAddresses, Origin } from "./client-addresses";
 import { takeLoad } from "./client-load";
 import { ConnectionMoves } from "./connection-moves";
@@ -17,8 +17,9 @@ const REPEAT_AFTER_MS = [2_000, 6_000, 30_000];
 /** For `lastsMs`, every client of a crowd that requests metadata is given the target of the move. */
 const CROWD_MOVE = { lastsMs: 5_000, repeatAfterMs: [2_000] };
 /**
- * Gateways that are started together join within seconds, and each one changes addresses. A kafkajs consumer ends for good if it
- * learns a new address while it authenticates at the preceding one, so it moves once, when no gateway has joined for this time.
+ * Gateways that are started together join within seconds, and each one changes addresses. If a client learns a new address while it
+ * authenticates at the preceding one, a kafkajs consumer ends for good, and librdkafka reports a failed authentication. These clients
+ * therefore move once, when no gateway has joined for this time.
  */
 const AFTER_JOIN_MS = 5_000;
 /** A controller failover takes fewer attempts, and needs no warning. */
@@ -26,8 +27,6 @@ const FAILURES_BEFORE_WARNING = 10;
 
 /** A running machine refuses a connection to a closed port within this time. */
 const PROBE_MS = 300;
-
-const BALANCE = "moldau.gateway.balance.enable";
 
 type Movable = Pick<Connection<Origin>, "closed" | "leave" | "data">;
 
@@ -63,6 +62,9 @@ export class PoolMember {
     const { addresses: after, image, context } = this.gateway;
     if (before === after) return;
     this.#addresses = after;
+    // A broker that fails or returns may change another broker's address. The former address still works, and its clients are
+    // busy with new leaders, so they stay.
+    if (after.hasPoolOf(before)) return;
     this.#behindLoadBalancer = this.policies.filter(
       (each) => successorOf(image.brokers.values(), context.nodeId, each) === "same address",
     );
@@ -87,13 +89,13 @@ export class PoolMember {
    * moves its address, and no request is rejected.
    */
   get #mayBalance(): boolean {
-    return this.gateway.config.boolean(BALANCE);
+    return this.gateway.config.boolean("moldau.gateway.balance.enable");
   }
 
   /** Returns the connections that move now. */
   #postponeDuringJoins(connections: Movable[]): Movable[] {
     if (this.#recentJoins === 0) return connections;
-    for (const each of connections) if (keepsAddresses(each.data.client)) this.#waiting.add(each);
+    for (const each of connections) if (followsMetadata(each.data.client)) this.#waiting.add(each);
     return connections.filter((each) => !this.#waiting.has(each));
   }
 
@@ -148,10 +150,13 @@ export class PoolMember {
     return [...this.server.connections].filter(({ data }) => data.client.carriesRecords && isWanted(data));
   }
 
-  /** Closes the connection. A client that would only reconnect to the same address, such as kafkajs, gets an error instead. */
+  /**
+   * Closes the connection, or rejects a request of kafkajs and librdkafka. After a close, kafkajs would only reconnect to the same
+   * address, and librdkafka would be authenticating there when it learns the new one.
+   */
   #sendAway(connection: Movable): void {
     const { client, listener } = connection.data;
-    if (this.#mayBalance && keepsAddresses(client) && !this.#isBehindLoadBalancer(listener))
+    if (this.#mayBalance && followsMetadata(client) && !this.#isBehindLoadBalancer(listener))
       this.gateway.redirects!.redirectOnce(client);
     else if (!connection.closed) connection.leave("the client moves to another gateway");
   }
@@ -170,20 +175,19 @@ export class PoolMember {
   }
 
   async #report(seconds: number): Promise<void> {
-    const { addresses, config, context } = this.gateway;
+    const { addresses, context } = this.gateway;
     const { nodeId, peers, telemetry } = context;
     const balanced = this.#behindLoadBalancer;
     const origins = Array.from(this.server.connections, ({ data }) => data);
     const load = takeLoad(origins, { addresses, seconds, balanced: balanced.map(({ listener }) => listener) });
-    const keepsClients = !this.#mayBalance;
-    if (addresses.gatewayIds.length < 2 || (keepsClients && config.isSet(BALANCE))) return;
+    if (addresses.gatewayIds.length < 2 || !this.#mayBalance) return;
     const sharedAddress = balanced.map(({ own }) => formatAddress(own.host, own.port)).join();
     try {
       const call = { traceparent: "", deadlineMs: LOAD_REPORT_INTERVAL_MS, callerNodeId: nodeId };
-      await peers.controller().reportClientLoad({ nodeId, sharedAddress, keepsClients, ...load }, call);
+      await peers.controller().reportClientLoad({ nodeId, sharedAddress, ...load }, call);
       this.#failures = 0;
     } catch (error) {
-      if (keepsClients || ++this.#failures !== FAILURES_BEFORE_WARNING) return;
+      if (++this.#failures !== FAILURES_BEFORE_WARNING) return;
       telemetry.log.warn(
         { reason: (error as Error).message },
         "clients are not balanced among the gateways: check that the controllers are running",

@@ -446,8 +446,6 @@ export interface ClientLoadRequest {
   sharedAddress: string;
   shared: number;
   routes: RouteLoad[];
-  /** The gateway has not enabled balancing, so the controller only warns of an uneven load. */
-  keepsClients: boolean;
 }
 
 export interface RouteLoad {
@@ -4223,7 +4221,7 @@ export const MetadataUpdate: MessageFns<MetadataUpdate> = {
 };
 
 function createBaseClientLoadRequest(): ClientLoadRequest {
-  return { nodeId: 0, total: 0, connections: 0, sharedAddress: "", shared: 0, routes: [], keepsClients: false };
+  return { nodeId: 0, total: 0, connections: 0, sharedAddress: "", shared: 0, routes: [] };
 }
 
 export const ClientLoadRequest: MessageFns<ClientLoadRequest> = {
@@ -4245,9 +4243,6 @@ export const ClientLoadRequest: MessageFns<ClientLoadRequest> = {
     }
     for (const v of message.routes) {
       RouteLoad.encode(v!, writer.uint32(50).fork()).join();
-    }
-    if (message.keepsClients !== false) {
-      writer.uint32(56).bool(message.keepsClients);
     }
     return writer;
   },
@@ -4311,14 +4306,6 @@ export const ClientLoadRequest: MessageFns<ClientLoadRequest> = {
             }
 
             message.routes.push(RouteLoad.decode(reader, reader.uint32()));
-            continue;
-          }
-          case 7: {
-            if (tag !== 56) {
-              break;
-            }
-
-            message.keepsClients = reader.bool();
             continue;
           }
         }
