@@ -5,6 +5,7 @@
 //   stop                                    flushes and closes the producers
 //
 // It prints `done` after each command, `acknowledged NUMBER PRODUCER`, `consumed GROUP NUMBER TRACEPARENT` and `error TEXT`.
+// librdkafka also prints `unauthenticated TEXT` if it takes a connection's end for a failed authentication.
 import { spawn, spawnSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { delimiter, join } from "node:path";
@@ -14,12 +15,15 @@ import { Program, until } from "../../support/cluster";
 import { work } from "../conformance/python.mjs";
 import { bootstrapOf, PASSWORD, PATIENCE, type Site } from "./site";
 
+/** The programs of these libraries can be traced, and can compress. */
 export const LIBRARIES = ["java", "confluent-kafka", "kafkajs"] as const;
-export type Library = (typeof LIBRARIES)[number];
+export const ALL_LIBRARIES = [...LIBRARIES, "franz-go", "sarama", "kafka-go", "aiokafka", "moldau"] as const;
+export type Library = (typeof ALL_LIBRARIES)[number];
 
 const sourceOf = (name: string): string => join(__dirname, "clients", name);
 const jars = join(work, "traced-java-2.34.0");
 const python = join(work, "traced-python/bin/python");
+const goClient = join(work, "gateway-go-client");
 const AGENT = join(jars, "opentelemetry-javaagent-2.34.0.jar");
 const JVM_FLAGS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 
@@ -27,10 +31,12 @@ const JVM_FLAGS = ["-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"];
 export function installClients(): string | undefined {
   const succeeds = (command: string, ...args: string[]) => spawnSync(command, args).status === 0;
   const hasPython =
-    succeeds(python, "-c", "import opentelemetry.instrumentation.confluent_kafka") ||
+    succeeds(python, "-c", "import aiokafka, opentelemetry.instrumentation.confluent_kafka") ||
     (succeeds("python3", "-m", "venv", join(python, "../..")) &&
       succeeds(python, "-m", "pip", "install", "-r", sourceOf("requirements.txt")));
-  if (!hasPython) return "confluent-kafka could not be installed (needs python3 with venv and PyPI)";
+  if (!hasPython) return "confluent-kafka and aiokafka could not be installed (needs python3 with venv and PyPI)";
+  if (!succeeds("go", "build", "-C", sourceOf("go"), "-buildvcs=false", "-o", goClient))
+    return "the Go clients could not be built (needs Go and its module proxy)";
   const compiles = () => succeeds("javac", "-proc:none", "-cp", join(jars, "*"), "-d", jars, sourceOf("Client.java"));
   return fetchJars(sourceOf("pom.xml"), jars) ?? (compiles() ? undefined : "javac cannot compile the Java client");
 }
@@ -38,6 +44,7 @@ export function installClients(): string | undefined {
 export class Application {
   readonly acknowledged = new Set<string>();
   readonly errors: string[] = [];
+  readonly authenticationErrors: string[] = [];
   /** The trace ids of the consumed records that their producer has sampled. */
   readonly sampled = new Set<string>();
   readonly program: Program;
@@ -57,6 +64,11 @@ export class Application {
       java: ["java", ...JVM_FLAGS, ...agent, "-cp", [jars, join(jars, "*")].join(delimiter), "Client"],
       "confluent-kafka": [python, sourceOf("client.py")],
       kafkajs: [process.execPath, sourceOf("client.cjs")],
+      "franz-go": [goClient, library],
+      sarama: [goClient, library],
+      "kafka-go": [goClient, library],
+      aiokafka: [python, sourceOf("aiokafka-client.py")],
+      moldau: [process.execPath, "--import=tsx", "--conditions=@moldau/source", sourceOf("moldau-client.ts")],
     }[library];
     const env = {
       ...process.env,
@@ -93,6 +105,10 @@ export class Application {
   async acknowledges(records: number): Promise<void> {
     const wanted = this.acknowledged.size + records;
     await this.until(`has sent ${records} records`, () => this.acknowledged.size >= wanted);
+  }
+
+  async hasProducers(count: number): Promise<void> {
+    await this.until(`has sent records with ${count} producers`, () => this.countByProducer.size >= count);
   }
 
   /** Waits until each producer has sent so many further records, and every group has them. No producer may have been stopped. */
@@ -145,6 +161,7 @@ export class Application {
       this.acknowledged.add(number);
       this.countByProducer.set(producer, (this.countByProducer.get(producer) ?? 0) + 1);
     } else if (event === "error") this.errors.push(`${this.library}: ${words.join(" ")}`);
+    else if (event === "unauthenticated") this.authenticationErrors.push(words.join(" "));
     else if (event === "consumed") {
       const [group, number, traceparent = ""] = words;
       this.consumed.get(group!)!.add(number!);

@@ -16,8 +16,6 @@ interface Producers {
   readonly count: number;
   /** Of librdkafka. */
   readonly settings: Readonly<Record<string, string | number | boolean>>;
-  /** Takes only client ids that are given more than one gateway. */
-  readonly isSpread?: boolean;
 }
 
 /** The longest wait of each producer for each partition, until what they have sent during `event` is acknowledged. Unit: s. */
@@ -61,7 +59,7 @@ export async function expectPrompt(cluster: Cluster, loseGateway: () => Promise<
     ...{ "security.protocol": "SASL_SSL", "ssl.ca.location": caFile },
     ...{ "sasl.mechanism": "SCRAM-SHA-512", "sasl.username": "admin", "sasl.password": password },
   };
-  const seconds = await waitsDuring({ python, topic, partitions, settings, count: 8, isSpread: true }, loseGateway);
+  const seconds = await waitsDuring({ python, topic, partitions, settings, count: 8 }, loseGateway);
   const figures = `librdkafka waited at most ${Math.max(...seconds).toFixed(1)} s, with a timeout of ${SOCKET_TIMEOUT_SECONDS} s`;
   assert(Math.max(...seconds) < SOCKET_TIMEOUT_SECONDS / 2, figures);
   return figures;

@@ -1,9 +1,9 @@
 import { argumentsOf, check, describeUnless, isBrief } from "../../support/suites";
 import { findChromium, Tester } from "../console-test/browser";
 import { type Collector, startCollector } from "./collector";
-import { installClients, LIBRARIES } from "./application";
+import { ALL_LIBRARIES, installClients, LIBRARIES } from "./application";
 import { checkConsole } from "./console";
-import { checkDoctor } from "./doctor";
+import { checkJoins, checkKill } from "./failover";
 import { checkPowerLoss } from "./power-loss";
 import { checkEmptyPool, checkScaling, SCENARIOS } from "./scaling";
 import { type Node, Site } from "./site";
@@ -14,7 +14,7 @@ const USAGE = `npm run verify -- gateways [--brief] [--only=PATTERN,…] [--shot
   --only=traces        whole traces with OpenTelemetry's instrumentations
   --only=scaling       2, 6 and 1 gateways with 100 clients; or one of ${SCENARIOS.join(", ")}
   --only=power         librdkafka leaves a gateway that stops responding, long before its timeout
-  --only=doctor        the warning about the imbalance of moldau up --gateways 2, and its remedy
+  --only=failover      one of two gateways is killed under 40 clients of each of eight libraries; two gateways join at once
   --only=console       the console's pages; --shots saves screenshots in both themes`;
 
 const { values } = argumentsOf(USAGE, { shots: { type: "string" } });
@@ -49,6 +49,16 @@ describeUnless(missingClients)("scaling", () => {
     check(scenario, () => checkScaling(site, scenario));
 });
 
+describeUnless(missingClients)("failover", () => {
+  const site = new Site();
+  beforeAll(() => site.open());
+  afterAll(() => site.close());
+
+  for (const library of isBrief ? (["aiokafka"] as const) : ALL_LIBRARIES)
+    check(`a gateway is killed under ${library}`, () => checkKill(site, library));
+  check("two gateways join at once", () => checkJoins(site));
+});
+
 describeUnless(missingClients)("power", () => {
   const site = new Site();
   beforeAll(() => site.open());
@@ -56,8 +66,6 @@ describeUnless(missingClients)("power", () => {
 
   check("a gateway stops responding", () => checkPowerLoss(site));
 });
-
-describe("doctor", () => check("uneven gateways", checkDoctor));
 
 describeUnless(chromium === undefined && "chromium is not on PATH")("console", () => {
   const site = new Site();

@@ -5,7 +5,7 @@ import sys
 import threading
 import time
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaError, Producer
 from opentelemetry import trace
 from opentelemetry.exporter.otlp.proto.http.trace_exporter import OTLPSpanExporter
 from opentelemetry.instrumentation.confluent_kafka import ConfluentKafkaInstrumentor
@@ -26,6 +26,7 @@ security = {
     "sasl.mechanism": "SCRAM-SHA-512",
     "sasl.username": "admin",
     "sasl.password": password,
+    "error_cb": lambda error: error.code() == KafkaError._AUTHENTICATION and report(f"unauthenticated {error.str()}"),
 }
 
 

@@ -3,7 +3,6 @@
 Prints "ready" when all are connected. When its input ends, it sends on until all earlier records are acknowledged, and then prints
 the longest wait of each producer and partition.
 """
-import itertools
 import json
 import select
 import sys
@@ -22,15 +21,7 @@ def connect(number):
     return Producer({"client.id": f"app-{number}", "log_level": 0, **task["settings"]})
 
 
-def uses_several_gateways(producer):
-    brokers = producer.list_topics(topic, 120).brokers.values()
-    return len({(broker.host, broker.port - broker.id) for broker in brokers}) > 1
-
-
-candidates = map(connect, range(10 * task["count"]))
-producers = list(itertools.islice(filter(uses_several_gateways if task.get("isSpread") else lambda _: True, candidates), task["count"]))
-if len(producers) < task["count"]:
-    sys.exit("too few producers are given the addresses of several gateways")
+producers = [connect(number) for number in range(task["count"])]
 
 
 def send_to_all(is_late=False):
