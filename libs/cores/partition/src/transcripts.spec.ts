@@ -1,12 +1,12 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName } from "@moldau/base";
+import { runTranscript } from "@moldau/e2e-support";
 import type { ControlMarker } from "@moldau/record-batch";
 import { type FollowerStream, StreamWindow } from "./follower-stream";
 import { PartitionReplica } from "./partition-replica";
 import type { IsrProposal } from "./replica-state";
 import { headerOf } from "./testing/batches";
-import { runTranscript } from "./testing/transcript";
 
 const folder = join(__dirname, "../testdata");
 

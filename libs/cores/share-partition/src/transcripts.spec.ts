@@ -1,12 +1,12 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { kafkaErrorName } from "@moldau/base";
+import { runTranscript } from "@moldau/e2e-support";
 import { JOB_STATES } from "@moldau/extensions";
 import { AcknowledgeType } from "./acknowledgements";
 import { DeliveryState } from "./durable-state";
 import { SharePartition } from "./share-partition";
 import { anyRequest, defaultSettings, ModelCoordinator, ModelLog } from "./testing/model-log";
-import { runTranscript } from "./testing/transcript";
 
 const directory = join(__dirname, "../testdata");
 const stateNames = Object.keys(DeliveryState);

@@ -1,10 +1,10 @@
 import type { Clock, NodeId } from "@moldau/base";
 import type { Disk } from "@moldau/disk";
+import type { ResponseMemory } from "@moldau/fetch";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { LogStore } from "@moldau/segment-store";
 import type { Tracing } from "@moldau/telemetry";
-import type { ResponseMemory } from "./requests/response-memory";
 import type { BrokerMetrics } from "./broker-metrics";
 import type { LoadReporter } from "./load-report";
 import type { Partitions } from "./partitions/partitions";

@@ -1,5 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { BrokerDefinition } from "@moldau/contracts";
+import { ResponseMemory } from "@moldau/fetch";
 import {
   markOriginalDisks,
   seesOwnRegistration,
@@ -15,7 +16,6 @@ import type { Service } from "@moldau/rpc";
 import type { LogStore } from "@moldau/segment-store";
 import { withForwardedLetters } from "./mirroring/forwarded-letters";
 import { createAlterReplicaLogDirs } from "./requests/alter-replica-log-dirs";
-import { ResponseMemory } from "./requests/response-memory";
 import { createAppend } from "./requests/append";
 import { MetadataApplier } from "./apply-metadata";
 import type { BrokerCore } from "./broker-core";

@@ -117,7 +117,8 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     closed: (connection, reason, endedBy) => {
       gateway.clientMetrics?.disconnected(connection.data.client);
       gateway.redirects?.disconnected(connection.data.client);
-      gateway.subscriptions.disconnected(connection.data.client);
+      const { fetching } = connection.data.client;
+      if (fetching) gateway.subscriptions.step((cache) => cache.disconnected(fetching));
       gateway.shareSessions.disconnected(connection.data.client);
       tenants.release(connection.data);
       records.closed(connection, reason, endedBy);

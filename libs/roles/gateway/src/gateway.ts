@@ -4,6 +4,7 @@
  */
 import type { Clock, NodeId } from "@moldau/base";
 import type { DynamicConfig } from "@moldau/config";
+import { FetchSessions, ResponseMemory } from "@moldau/fetch";
 import { type ProducerIds, type RoleContext, startProducerIds } from "@moldau/host";
 import type { ClientPlan, MetadataImage } from "@moldau/metadata";
 import type { QuotaShares } from "@moldau/quotas";
@@ -14,7 +15,6 @@ import type { ClientMetrics } from "./client-metrics/client-metrics";
 import { gatewayClientMetrics } from "./client-metrics/gateway-client-metrics";
 import type { Cell } from "@moldau/telemetry";
 import { ClientQuotas } from "./quotas/client-quotas";
-import { FetchSessions } from "./fetch-sessions";
 import { CoordinatorResets } from "./handover/coordinator-resets";
 import { Redirects } from "./handover/redirects";
 import { countLiveNodes } from "./live-nodes";
@@ -22,6 +22,7 @@ import { Mirrors } from "./mirrors/mirrors";
 import { NodeDescriptions } from "./node-descriptions";
 import { PipelineMonitor } from "./pipeline/pipeline-monitor";
 import { ClientAddresses, type Origin } from "./pools/client-addresses";
+import { queuedBytesMax } from "./connections/connection-limits";
 import { CallAudit } from "./requests/call-audit";
 import { RequestBudgets } from "./requests/request-budgets";
 import { AppendLinger } from "./routing/append-linger";
@@ -34,6 +35,7 @@ import { ProducerTraces } from "./traces/producer-traces";
 /** What every API handler works with. All of its state can be rebuilt. */
 export class Gateway {
   readonly sessions: FetchSessions;
+  readonly responseMemory: ResponseMemory;
   readonly subscriptions: Subscriptions;
   readonly shareSessions: ShareSessions;
   readonly producerIds: ProducerIds;
@@ -87,7 +89,9 @@ export class Gateway {
     this.mirrors = new Mirrors(context);
     this.quotas = new ClientQuotas(context.config, context.clock, quotaShares);
     this.rackTraffic = new RackTraffic(context);
-    this.subscriptions = new Subscriptions(context, this.rackTraffic, random);
+    // The other half is left to requests, and to the least that each further response gets.
+    this.responseMemory = new ResponseMemory(queuedBytesMax(context.config) / 2);
+    this.subscriptions = new Subscriptions(context, this.rackTraffic, this.responseMemory, random);
     this.appendLinger = policy.kind === "self" ? undefined : new AppendLinger(context.config);
     this.budgets = new RequestBudgets(context.config);
     this.sentFromFiles = context.telemetry.metrics

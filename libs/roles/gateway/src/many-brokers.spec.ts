@@ -1,9 +1,9 @@
 import { SeededRandom } from "@moldau/base";
+import { FetchSessions } from "@moldau/fetch";
 import { applyRecords, type MetadataImage, PAIRS_MARKER, portOffsetMarker, record } from "@moldau/metadata";
 import { ApiKey, readMetadataResponse, writeMetadataRequest, writeMetadataResponse } from "@moldau/protocol";
 import { advertise, type AdvertisedNode, CLIENT_SHARES } from "./advertise";
 import { encodedTopicsFor } from "./encoded-topics";
-import { FetchSessions } from "./fetch-sessions";
 import { type Call, encodeResponse } from "./requests/call";
 import { image, read, startGateway, topicId } from "./testing/one-gateway";
 

@@ -5,6 +5,7 @@ export { permutationsOf } from "./permutations";
 export { freePort, freePorts } from "./ports";
 export { openIncidents, remedied } from "./remedied";
 export { useStallFreeTime } from "./stall-free-time";
+export { runTranscript } from "./transcript";
 export { leavesTurns, turnsOf } from "./turns";
 export { VirtualClock } from "./virtual-clock";
 export { defaultTimeoutMs, eventually, holdsWithin, until } from "./waiting";

@@ -1,7 +1,7 @@
 import type { Mutant } from "../mutant";
 
 const SUBSCRIPTION = "libs/roles/broker/src/subscriptions/gateway-subscription.ts";
-const CACHE = "libs/roles/gateway/src/subscriptions";
+const CACHE = "libs/cores/fetch/src/cache";
 const inSimulation = { arena: "cluster", profile: "cache" } as const;
 const breaks = ["stale-record", "stale-offsets", "skipped-record", "withheld-records"] as const;
 const LEAVE = "if (wakeReaders) return this.#leave(subscribed.handle);";
@@ -69,15 +69,16 @@ export const cacheMutants: readonly Mutant[] = [
     name: "cache-survives-truncation",
     ...inSimulation,
     file: `${CACHE}/cached-partition.ts`,
-    find: "this.ranges = new PartitionRanges(memory);",
-    replace: `const last = ended.get(memory)?.get(subscribed.topicId);
+    find: "this.ranges = new PartitionRanges(context.memory);",
+    replace: `const { memory } = context;
+      const last = ended.get(memory)?.get(subscribed.topicId);
       const isNewEpoch = last !== undefined && last.subscribed.leaderEpoch !== subscribed.leaderEpoch;
       this.ranges = isNewEpoch ? last.ranges : new PartitionRanges(memory);
       this.#ended = ended.set(memory, ended.get(memory) ?? new Map<string, CachedPartition>()).get(memory)!;`,
     also: [
       {
         find: "export class CachedPartition {",
-        replace: `const ended = new WeakMap<CacheMemory, Map<string, CachedPartition>>();
+        replace: `const ended = new WeakMap<object, Map<string, CachedPartition>>();
           export class CachedPartition { readonly #ended: Map<string, CachedPartition>;`,
       },
       {
@@ -92,7 +93,7 @@ export const cacheMutants: readonly Mutant[] = [
     name: "cache-serves-unconfirmed",
     ...inSimulation,
     file: `${CACHE}/cached-consumer.ts`,
-    find: "subscription.confirmedMark >= this.#mark",
+    find: "subscription.confirmedMark >= wait.mark",
     replace: "subscription.confirmedMark >= 0",
     breaks,
     why: "a response would be older than its request",

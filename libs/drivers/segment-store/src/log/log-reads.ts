@@ -158,12 +158,11 @@ export class LogReads {
       return emptyRead(fetchOffset);
     }
     const segments = this.#segments.all;
-    const active = segments.at(-1)!;
     const cached = this.#tail.read(fetchOffset, upToOffset, maxBytes, atLeastOne);
     if (cached?.sizeBytes === 0) return emptyRead(fetchOffset);
     if (cached) {
       if (cached.nextOffset >= this.#writer.writtenOffset) this.#tail.noteTailRead();
-      return { fromOlderSegment: fetchOffset < active.baseOffset, ...cached };
+      return cached;
     }
     const selection = { fetchOffset, upToOffset, maxBytes, atLeastOne, acceptsFileRanges };
     for (let i = floorSegment(segments, fetchOffset); i < segments.length; i++) {
@@ -188,13 +187,12 @@ export class LogReads {
         i--;
         continue;
       }
-      if (found.kind === "none") return emptyRead(fetchOffset, segment !== active);
+      if (found.kind === "none") return emptyRead(fetchOffset);
       if (found.kind !== "batches") {
         selection.fetchOffset = segments[i + 1]?.baseOffset ?? fetchOffset;
         continue;
       }
       if (found.result.nextOffset >= this.#writer.writtenOffset) this.#tail.noteTailRead();
-      found.result.fromOlderSegment = segment !== active;
       return found.result;
     }
     return emptyRead(fetchOffset);

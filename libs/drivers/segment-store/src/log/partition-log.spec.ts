@@ -84,7 +84,7 @@ it("does not keep views of the caller's memory", async () => {
   await store.close();
 });
 
-it("begins a new segment by size and calls onRoll; batches of older segments end a long poll", async () => {
+it("begins a new segment by size and calls onRoll", async () => {
   const { store } = await openStore();
   const log = await createLog(store);
   const rolls: number[] = [];
@@ -94,10 +94,6 @@ it("begins a new segment by size and calls onRoll; batches of older segments end
   expect(segments.length).toBeGreaterThan(2);
   expect(rolls).toEqual(segments.slice(1).map((segment) => segment.baseOffset));
   expect(segments.every((segment) => segment.sizeBytes <= 1000)).toBe(true);
-  const read = async (fetchOffset: number): Promise<boolean> =>
-    (await log.read({ fetchOffset, maxBytes: 100, upToOffset: Infinity, atLeastOne: true })).fromOlderSegment;
-  expect(await read(0)).toBe(true);
-  expect(await read(29)).toBe(false);
   expect((await readAll(log)).baseOffsets).toHaveLength(30);
   await store.close();
 });

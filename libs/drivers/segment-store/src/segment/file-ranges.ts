@@ -64,7 +64,7 @@ export function findRange(
   };
   const inFile = new FileRange(file.descriptor, position, sizeBytes);
   const nextOffset = takesLast ? last.lastOffset + 1 : last.baseOffset;
-  return { chunks: [], inFile, sizeBytes, baseOffset, nextOffset, fromOlderSegment: false, release };
+  return { chunks: [], inFile, sizeBytes, baseOffset, nextOffset, release };
 }
 
 function headAt({ disk }: Environment, file: OpenFile, position: number, end: number): BatchHead | undefined {

@@ -10,21 +10,12 @@ export interface ReadResult {
   baseOffset: number;
   /** The offset after the last batch; the fetch offset if there is none. */
   nextOffset: number;
-  /** The batches are from a closed segment: a fetch with min_bytes need not wait for more. */
-  fromOlderSegment: boolean;
   /** Frees the memory for other reads. If it is not called, the garbage collector frees it. Must be called if `inFile` is set. */
   release: () => void;
 }
 
 const nothingToRelease = (): void => undefined;
 
-export function emptyRead(fetchOffset: number, fromOlderSegment = false): ReadResult {
-  return {
-    chunks: [],
-    sizeBytes: 0,
-    baseOffset: fetchOffset,
-    nextOffset: fetchOffset,
-    fromOlderSegment,
-    release: nothingToRelease,
-  };
+export function emptyRead(fetchOffset: number): ReadResult {
+  return { chunks: [], sizeBytes: 0, baseOffset: fetchOffset, nextOffset: fetchOffset, release: nothingToRelease };
 }

@@ -109,7 +109,7 @@ export async function readSegment(
         const chunks = [buffer.subarray(start, stop)];
         return {
           kind: "batches",
-          result: { chunks, sizeBytes: stop - start, baseOffset, nextOffset, fromOlderSegment: false, release },
+          result: { chunks, sizeBytes: stop - start, baseOffset, nextOffset, release },
         };
       }
       environment.buffers.give(buffer);

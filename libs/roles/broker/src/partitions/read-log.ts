@@ -42,7 +42,7 @@ export async function readLog(hosted: HostedPartition, wanted: LogReadRequest, i
 
 /** Only a batch moves a consumer's position, so the offsets without records at the end of a log need an empty one. */
 function skipToEnd({ fetchOffset, upToOffset }: ReadRequest): LogRead {
-  const nothing = emptyRead(fetchOffset, true);
+  const nothing = emptyRead(fetchOffset);
   if (fetchOffset >= upToOffset) return { read: nothing, skipped: [] };
   const baseOffset = upToOffset - 1;
   const batch = emptyBatchAt(baseOffset, UNKNOWN_EPOCH);

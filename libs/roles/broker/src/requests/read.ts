@@ -11,6 +11,7 @@ import {
   type ReadReply,
   type ReadRequest,
 } from "@moldau/contracts";
+import { responseNeeds } from "@moldau/fetch";
 import { LoopTurn, TURN_PARTS } from "@moldau/host";
 import { isActive } from "@moldau/metadata";
 import { divergence, type ReaderKind } from "@moldau/partition";
@@ -39,14 +40,11 @@ const FOLLOWER_PASS_MS = 1_000;
 /** The outcome of reading each partition of a request once. */
 interface ReadPass {
   results: LocalReadResult[];
-  bytes: number;
-  /** The reader's requested maximum, limited by the available memory. */
-  maxBytes: number;
-  minBytes: number;
-  /**
-   * The response must not wait: it has an error, a divergence, older records, or a high watermark that the reader does
-   * not know.
-   */
+  /** This and the next two are the arguments of `responseNeeds`. */
+  shareBytes: number;
+  sizeBytes: number;
+  leavesRecords: boolean;
+  /** The response must not wait: it has an error, a divergence, or a high watermark that the reader does not know. */
   urgent: boolean;
   /** Partitions that this reader must wait for: the replication throttle holds them back, or their leader is new. */
   withheld: HostedPartition[];
@@ -66,8 +64,8 @@ interface ReadPass {
 }
 
 /**
- * Reads whole batches, at most `max_bytes`, but always one batch of the first partition that has any (KIP-74). If that is less
- * than `min_bytes`, the read waits for events of the partitions and reads once more. It counts the bytes that become readable and so
+ * Reads whole batches, at most `max_bytes`, but always one batch of the first partition that has any (KIP-74). If the response
+ * is not ready (`responseNeeds`), the read waits for events of the partitions and reads once more. It counts the bytes that become readable and so
  * does not look at all partitions on each event, as Kafka's purgatory does.
  */
 export function createRead(core: BrokerCore): (request: ReadRequest, call: CallContext) => Promise<ReadReply> {
@@ -81,8 +79,9 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
     let pass = first instanceof Promise ? await first : first;
     const canWait = pass.hosted.length + pass.withheld.length > 0;
     // As in Kafka, a reader that does not wait for new records still waits for a download.
-    const lacksDownload = pass.loading.length > 0 && pass.bytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
-    const lacksBytes = request.maxWaitMs > 0 && pass.bytes < pass.minBytes && !pass.urgent && canWait;
+    const lacksDownload = pass.loading.length > 0 && pass.sizeBytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
+    const { missingBytes } = responseNeeds(request, pass.shareBytes, pass);
+    const lacksBytes = request.maxWaitMs > 0 && missingBytes > 0 && !pass.urgent && canWait;
     const mustWait = lacksDownload || lacksBytes;
     if (mustWait && !call.signal?.aborted) {
       const wait = span?.child("wait for data");
@@ -119,9 +118,9 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
       partitions: pass.hosted,
       unreadable: pass.withheld,
       events: readerOf(request).events,
-      missingBytes: pass.minBytes - pass.bytes,
+      missingBytes: responseNeeds(request, pass.shareBytes, pass).missingBytes,
       maxWaitMs:
-        pass.loading.length > 0 && pass.bytes === 0
+        pass.loading.length > 0 && pass.sizeBytes === 0
           ? core.config.number("remote.fetch.max.wait.ms")
           : request.maxWaitMs,
       wantsHighWatermark: request.replicaId >= 0,
@@ -153,9 +152,10 @@ function untilReadable(core: BrokerCore, request: ReadRequest, pass: ReadPass, c
 function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"]): ReadPass | Promise<ReadPass> {
   const pass: ReadPass = {
     results: [],
-    bytes: 0,
-    maxBytes: request.maxBytes,
-    minBytes: request.minBytes,
+    // Followers and coordinators are few, and clients wait for them: they are not limited.
+    shareBytes: request.replicaId === -1 ? core.responseMemory.share() : Infinity,
+    sizeBytes: 0,
+    leavesRecords: false,
     urgent: false,
     withheld: [],
     hosted: [],
@@ -166,11 +166,6 @@ function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"])
     call,
     startedMs: core.clock.monotonicMs(),
   };
-  // Followers and coordinators are few, and clients wait for them: they are not limited.
-  if (request.replicaId === -1) {
-    pass.maxBytes = Math.min(pass.maxBytes, core.responseMemory.share());
-    pass.minBytes = Math.min(pass.minBytes, pass.maxBytes);
-  }
   core.metrics.partitionReads.value += request.partitions.length;
   if (request.partitions.length > TURN_PARTS) return readRest(core, request, pass);
   for (const asked of request.partitions) {
@@ -377,24 +372,25 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
   const { replica, log, generation } = hosted;
   const { leaderEpoch } = replica;
   const { fetchOffset } = asked;
-  if (request.replicaId >= 0 && pass.bytes > 0 && core.clock.monotonicMs() - pass.startedMs > FOLLOWER_PASS_MS) {
+  if (request.replicaId >= 0 && pass.sizeBytes > 0 && core.clock.monotonicMs() - pass.startedMs > FOLLOWER_PASS_MS) {
     pass.urgent = true;
     return result;
   }
-  const maxBytes = Math.min(asked.maxBytes, pass.maxBytes - pass.bytes);
+  const { roomBytes, takesAnyBatch } = responseNeeds(request, pass.shareBytes, pass);
+  const maxBytes = Math.min(asked.maxBytes, roomBytes);
   try {
     const isCommitted = request.replicaId === -1 && request.isolationLevel === 1;
     // A file range is read only when the response is sent. Above the high watermark a truncation may have replaced its batches by
     // then.
     const acceptsFileRanges =
       request.replicaId === -1 && pass.call.acceptsFileRanges === true && pass.call.lend !== undefined;
-    const mayDownload = pass.loading.length < DOWNLOADS_MAX && (maxBytes > 0 || pass.bytes === 0);
+    const mayDownload = pass.loading.length < DOWNLOADS_MAX && (maxBytes > 0 || takesAnyBatch);
     const verify = request.replicaId === COORDINATOR;
     const wanted = {
       fetchOffset,
       upToOffset,
       maxBytes,
-      atLeastOne: pass.bytes === 0,
+      atLeastOne: takesAnyBatch,
       acceptsFileRanges,
       mayDownload,
       verify,
@@ -412,7 +408,7 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     result.records = read.chunks;
     if (read.inFile !== undefined) result.recordsInFile = read.inFile;
     core.responseMemory.lend(pass.call, read);
-    pass.bytes += read.sizeBytes;
+    pass.sizeBytes += read.sizeBytes;
     if (read.sizeBytes > 0) {
       hosted.repeatedFetches ??= new RepeatedFetches(core.clock);
       hosted.repeatedFetches.note(log, request.replicaId, read);
@@ -425,7 +421,7 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     if (hosted.sampled && read.sizeBytes > 0) result.sampled = hosted.sampled.between(fetchOffset, read.nextOffset);
     const isAtEnd = read.sizeBytes > 0 && read.nextOffset === upToOffset && asked.endOffset === undefined;
     if (request.replicaId === -1 && isAtEnd) result.isAtEnd = true;
-    if (read.fromOlderSegment) pass.urgent = true;
+    pass.leavesRecords ||= read.nextOffset < upToOffset && loading === undefined;
     result.aborted = skipped.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
   } catch (failure) {
     if (!(failure instanceof StorageError)) throw failure;

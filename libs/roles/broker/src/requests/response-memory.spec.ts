@@ -1,38 +1,7 @@
-import { FileRange } from "@moldau/base";
 import { buildBatch } from "@moldau/record-batch";
-import { ResponseMemory } from "./response-memory";
 import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 
 const MB = 1024 * 1024;
-
-it("gives smaller shares the more is in use, frees them, and does not count reads that the caller keeps", () => {
-  const memory = new ResponseMemory();
-  let released = 0;
-  const read = (sizeBytes: number) => ({
-    chunks: [],
-    sizeBytes,
-    baseOffset: 0,
-    nextOffset: 0,
-    fromOlderSegment: false,
-    release: () => void released++,
-  });
-  const lent: (() => void)[] = [];
-  const call = { ...noContext, lend: (giveBack: () => void) => void lent.push(giveBack) };
-  expect(memory.share()).toBe(12 * MB);
-  memory.lend(noContext, read(40 * MB));
-  expect(memory.lentBytes).toBe(0);
-  memory.lend(call, read(40 * MB));
-  expect(memory.share()).toBe(2 * MB);
-  memory.lend(call, read(40 * MB));
-  expect([memory.lentBytes, memory.share()]).toEqual([80 * MB, 64 * 1024]);
-  for (const giveBack of lent) giveBack();
-  expect([memory.lentBytes, memory.share(), released]).toEqual([0, 12 * MB, 2]);
-  lent.length = 0;
-  memory.lend(call, { ...read(40 * MB), inFile: new FileRange(1, 0, 40 * MB) });
-  expect(memory.lentBytes).toBe(0);
-  lent[0]!();
-  expect(released).toBe(3);
-});
 
 it("limits the memory of many slow consumers that ask for 50 MB each, and each gets a batch", async () => {
   const cluster = new TestCluster();

@@ -6,26 +6,13 @@ import type {
   SubscribeReply,
   SubscribeRequest,
 } from "@moldau/contracts";
+import { CALLS_MAX, UPDATE_BYTES_MAX, UPDATE_PARTITION_BYTES_MAX } from "@moldau/fetch";
 import type { Effects } from "@moldau/partition";
 import type { CallContext } from "@moldau/rpc";
 import type { BrokerCore } from "../broker-core";
 import type { HostedPartition, StreamListener } from "../partitions/hosted-partition";
 import { closestReplica } from "../requests/read";
 
-/** The most bytes of one partition in an update. More are left to Read, which can send them without a copy. Unit: bytes. */
-const PARTITION_BYTES_MAX = 48 * 1024;
-/**
- * The higher limit for a gateway that shares reads, whose Read would cost a round trip. It is the largest batch that a log's
- * end caches.
- */
-const SHARED_PARTITION_BYTES_MAX = 256 * 1024;
-const UPDATE_BYTES_MAX = 512 * 1024;
-/**
- * After an update, waiting calls beyond WAITING_CALLS are returned empty. Beyond WAITING_CALLS_MAX, each new call makes the
- * oldest return at once.
- */
-const WAITING_CALLS = 32;
-const WAITING_CALLS_MAX = 64;
 const NONE: never[] = [];
 const resolved = Promise.resolve();
 
@@ -51,8 +38,8 @@ interface WaitingCall {
  * The partitions that one gateway caches. The gateway receives their offsets and new records without requesting each. A partition
  * leaves the subscription when anything but an append changes what a consumer would read, and the gateway then discards its batches.
  *
- * An update is read in one synchronous pass, from the caches of the logs' ends. Records that are not there are omitted if the gateway
- * shares reads. Otherwise their partition leaves.
+ * An update is read in one synchronous pass, from the caches of the logs' ends. Records that are not there are omitted, and the gateway
+ * reads them itself. Records are sent only of the partitions that the gateway's consumers follow.
  *
  * Each update has all changes of all partitions up to the moment at which it is read, and the highest fetch mark that had arrived
  * by then. A fetch mark is a counter of the Fetch requests that the gateway has received. So the gateway knows for which Fetch
@@ -61,13 +48,6 @@ interface WaitingCall {
 export class GatewaySubscription {
   nextSequence = 0;
   readonly #core: BrokerCore;
-  /**
-   * Set if the gateway serves many consumers from one cache, and reads omitted records itself. Such a gateway names the
-   * partitions that its consumers follow. Otherwise the subscription has one isolation level, and must receive every record.
-   */
-  readonly #sharesReads: true | undefined;
-  /** The isolation levels with which an added partition begins. */
-  readonly #followed: Followed;
   readonly #rackId: string;
   readonly #byHandle = new Map<number, Subscribed>();
   /** The gateway's calls that wait for an update. It keeps several open, so that an update needs no round trip. */
@@ -78,13 +58,8 @@ export class GatewaySubscription {
   /** `waiting`: an update is due, and the gateway's next call gets it. */
   #update: "none" | "scheduled" | "waiting" = "none";
 
-  constructor(core: BrokerCore, { isolationLevel, rackId, sharesReads }: SubscribeRequest) {
+  constructor(core: BrokerCore, { rackId }: SubscribeRequest) {
     this.#core = core;
-    this.#sharesReads = sharesReads || undefined;
-    this.#followed = {
-      uncommitted: !sharesReads && isolationLevel !== 1,
-      committed: !sharesReads && isolationLevel === 1,
-    };
     this.#rackId = rackId;
   }
 
@@ -94,10 +69,11 @@ export class GatewaySubscription {
     if (request.fetchMark !== undefined) this.noteFetchMark(request.fetchMark);
     for (const { handle } of request.removed) this.#remove(handle);
     for (const added of request.added) this.#add(added);
-    if (this.#sharesReads) for (const followed of request.followed) this.#follow(followed);
+    for (const followed of request.followed) this.#follow(followed);
     return new Promise((respond) => {
       this.#calls.push({ context, respond });
-      this.#returnCallsAbove(WAITING_CALLS_MAX);
+      // The surplus usually returns after an update, so that the replies share a message.
+      this.#returnCallsAbove(2 * CALLS_MAX);
       if (request.confirms === true || this.#update === "waiting") this.#sendSoon();
     });
   }
@@ -118,8 +94,8 @@ export class GatewaySubscription {
       handle,
       hosted,
       leaderEpoch,
-      fetchOffset: this.#sharesReads ? Math.min(fetchOffset, hosted.replica.highWatermark) : fetchOffset,
-      followed: this.#followed,
+      fetchOffset: Math.min(fetchOffset, hosted.replica.highWatermark),
+      followed: { uncommitted: false, committed: false },
       isChanged: true,
       onEffects: (effects) => this.#onEffects(subscribed, effects),
       onReplacement: () => this.#leave(handle),
@@ -181,17 +157,16 @@ export class GatewaySubscription {
     const changed = this.#changed;
     this.#changed = [];
     let roomBytes = Math.min(UPDATE_BYTES_MAX, this.#core.responseMemory.share());
-    const partitionBytesMax = this.#sharesReads ? SHARED_PARTITION_BYTES_MAX : PARTITION_BYTES_MAX;
     for (const subscribed of changed) {
       if (!subscribed.isChanged) continue;
       subscribed.isChanged = false;
-      roomBytes -= this.#advance(subscribed, Math.min(partitionBytesMax, roomBytes), call.context);
+      roomBytes -= this.#advance(subscribed, Math.min(UPDATE_PARTITION_BYTES_MAX, roomBytes), call.context);
     }
     const updates = this.#updates;
     this.#updates = [];
     this.#update = "none";
-    call.respond({ updates, hasEnded: false, fetchMark: this.#fetchMark, sharesReads: this.#sharesReads });
-    this.#returnCallsAbove(WAITING_CALLS);
+    call.respond({ updates, hasEnded: false, fetchMark: this.#fetchMark, sharesReads: true });
+    this.#returnCallsAbove(CALLS_MAX);
   };
 
   /** These replies have no fetch mark, because changes may be waiting for the next update. */
@@ -210,8 +185,7 @@ export class GatewaySubscription {
     const read =
       isReadable && isFollowed && from < to ? log.readCached({ from, to }, maxBytes, followed.committed) : undefined;
     this.#core.metrics.partitionReads.value++;
-    const isComplete = from === to || read !== undefined;
-    if (!isReadable || !(isComplete || this.#sharesReads)) {
+    if (!isReadable) {
       this.#leave(handle);
       return 0;
     }
@@ -222,7 +196,7 @@ export class GatewaySubscription {
       aborted: read === undefined || read.aborted.length === 0 ? NONE : [...read.aborted],
       records: read?.batches.chunks ?? NONE,
       sampled: read && hosted.sampled?.between(from, to),
-      isStable: (this.#sharesReads && followed.committed) || undefined,
+      isStable: followed.committed || undefined,
     };
     this.#updates.push({ handle, result });
     subscribed.fetchOffset = Math.max(from, to);
@@ -235,7 +209,6 @@ export class GatewaySubscription {
   #mayRead({ hosted, leaderEpoch, fetchOffset }: Subscribed): boolean {
     const { replica } = hosted;
     if (hosted.isBusy && !hosted.isMoving) return false;
-    if (!this.#sharesReads && replica.checkOffset(fetchOffset) !== KafkaError.NONE) return false;
     if (replica.isConfirmingHighWatermark) return false;
     if (this.#rackId === "") return replica.checkLeader(leaderEpoch) === KafkaError.NONE;
     if (replica.checkEpoch(leaderEpoch) !== KafkaError.NONE) return false;

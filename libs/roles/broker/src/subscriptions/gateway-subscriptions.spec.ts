@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-async function subscribe(leaderEpoch = 0, sharesReads?: true) {
+async function subscribe(leaderEpoch = 0, uncommitted = true) {
   const subscriptionId = ++subscriptions;
   const topicId = cluster.createTopic(`t${subscriptionId}`, 1, [1, 2]);
   const produce = (sizeBytes = 10, fetchMark?: number, call = gateway) => {
@@ -22,7 +22,6 @@ async function subscribe(leaderEpoch = 0, sharesReads?: true) {
   const next = (changes: Partial<SubscribeRequest> = {}) => {
     const unchanged = {
       subscriptionId,
-      isolationLevel: 0,
       rackId: "",
       added: [],
       removed: [],
@@ -33,11 +32,14 @@ async function subscribe(leaderEpoch = 0, sharesReads?: true) {
     return cluster.broker(1).subscribe({ sequence: sequence++, ...unchanged, ...changes }, gateway);
   };
   await produce();
-  const first = await next({ sharesReads, added: [{ handle: 1, topicId, partition: 0, leaderEpoch, fetchOffset: 1 }] });
+  const first = await next({
+    added: [{ handle: 1, topicId, partition: 0, leaderEpoch, fetchOffset: 1 }],
+    followed: [{ handle: 1, uncommitted, committed: false }],
+  });
   return { topicId, produce, next, first };
 }
 
-const hasLeft = { updates: [{ handle: 1 }], hasEnded: false };
+const hasLeft = { updates: [{ handle: 1 }], hasEnded: false, sharesReads: true };
 
 it("combines the records that were committed while no call was waiting", async () => {
   const { produce, next } = await subscribe();
@@ -51,21 +53,18 @@ it("marks an update with the gateway's latest fetch that it has heard of, and co
   await produce(10, 7);
   await produce(10, 9, { ...gateway, callerNodeId: 302 });
   expect(await next({ fetchMark: 5 })).toMatchObject({ fetchMark: 7, updates: [{ result: { highWatermark: 3 } }] });
-  expect(await next({ fetchMark: 8, confirms: true })).toEqual({ fetchMark: 8, updates: [], hasEnded: false });
+  expect(await next({ fetchMark: 8, confirms: true })).toMatchObject({ fetchMark: 8, updates: [], hasEnded: false });
 });
 
-it("drops a partition with another leader epoch, a new leader or a large batch", async () => {
+it("drops a partition with another leader epoch or a new leader", async () => {
   expect((await subscribe(5)).first).toEqual(hasLeft);
   const moved = await subscribe();
   cluster.elect(moved.topicId, 0, 2);
   expect(await moved.next()).toEqual(hasLeft);
-  const large = await subscribe();
-  await large.produce(100_000);
-  expect(await large.next()).toEqual(hasLeft);
 });
 
-it("sends a gateway that shares reads only the records that it follows, and keeps a partition with a large batch", async () => {
-  const { produce, next, first } = await subscribe(0, true);
+it("sends a gateway only the records that it follows, and keeps a partition with a large batch", async () => {
+  const { produce, next, first } = await subscribe(0, false);
   expect(first.sharesReads).toBe(true);
   const recordsAfter = async (sizeBytes: number, changes: Partial<SubscribeRequest>) => {
     await produce(sizeBytes);

@@ -1,11 +1,9 @@
 import type { NodeId } from "@moldau/base";
 import type { ServedRecords, SubscribeReply, SubscribeRequest } from "@moldau/contracts";
+import { SILENCE_MS } from "@moldau/fetch";
 import type { CallContext } from "@moldau/rpc";
 import type { BrokerCore } from "../broker-core";
 import { GatewaySubscription } from "./gateway-subscription";
-
-/** Gateways call every second. A subscription ends after one to two such periods without a call. */
-const SILENCE_MS = 5_000;
 
 /**
  * Serves `Broker.Subscribe`. A subscription is a gateway's standing request for the new records and offsets of the

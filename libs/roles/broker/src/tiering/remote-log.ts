@@ -139,7 +139,7 @@ export class RemoteLog {
     if (!found) return { read: emptyRead(fetchOffset), skipped: [], loading };
     const { bytes } = found.chunk;
     const range = selectBatches(bytes, bytes.length, wanted);
-    if (range.kind === "none") return { read: emptyRead(fetchOffset, true), skipped: [] };
+    if (range.kind === "none") return { read: emptyRead(fetchOffset), skipped: [] };
     // The topic was compacted before it was tiered.
     if (range.kind === "passed") return { continuesAt: found.endOffset };
     assert(range.kind === "batches", `${this.#hosted.name}: the verified chunk at offset ${fetchOffset} is malformed`);
@@ -147,7 +147,7 @@ export class RemoteLog {
     this.#noteReadEnd(nextOffset);
     const batches = { chunks: [bytes.subarray(start, end)], sizeBytes: end - start, baseOffset, nextOffset };
     return {
-      read: { ...emptyRead(fetchOffset, true), ...batches, release: found.chunk.borrow() },
+      read: { ...emptyRead(fetchOffset), ...batches, release: found.chunk.borrow() },
       skipped: isCommitted ? abortedIn(found.index, { from: fetchOffset, to: nextOffset }) : [],
     };
   }

@@ -9,6 +9,14 @@
  */
 import { KafkaError, type NodeId, type Piece } from "@moldau/base";
 import type { LocalReadResult } from "@moldau/contracts";
+import {
+  bytesOf,
+  bytesOfAll,
+  type FetchContext,
+  type FetchSessionRequest,
+  type PartitionRead,
+  type WantedPartition,
+} from "@moldau/fetch";
 import { LoopTurn, TURN_PARTS } from "@moldau/host";
 import type { MetadataImage } from "@moldau/metadata";
 import {
@@ -29,12 +37,9 @@ import {
 import { mayUse, mayUseCluster } from "../requests/authorization";
 import { noteFailure } from "../requests/request-trace";
 import { givesTopicIds } from "../requests/visible-error";
-import type { FetchContext, FetchSessionRequest, WantedPartition } from "../fetch-sessions";
 import type { Gateway } from "../gateway";
-import { consumerOf, readPartitions } from "../routing/partition-reads";
-import { bytesOf, type PartitionRead, routeRead } from "../routing/read-routes";
-import type { CachedConsumer } from "../subscriptions/cached-consumer";
-import type { Fetch } from "../subscriptions/subscriptions";
+import { type Fetch, fetchRecords } from "../routing/fetch-records";
+import { consumerOf } from "../routing/partition-reads";
 
 const leaderHintVersion = 16;
 const divergenceVersion = 12;
@@ -90,62 +95,8 @@ function fetchWanted(
   gateway.deliveries.groups.noteFetch(call, session);
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });
-  const asked = { call, request, session, consumer };
-  // `subscriptions` is the gateway's cache of records. It returns a consumer if it already serves this connection.
-  const cached = gateway.subscriptions.seek(asked, topicAuthorizer(call, gateway, replicaId));
-  if (cached === undefined) return routeAndRead(asked, gateway, "anywhere");
-  return readFromCache(asked, gateway, cached, "anywhere");
-}
-
-/** Where a fetch may be served. One that the cache has failed twice, or for a lasting reason, goes to the brokers. */
-type Source = "anywhere" | "brokers";
-
-/**
- * Waits for records in the cache, and responds with them. `next` is where the fetch goes if a partition leaves the cache, or the
- * metadata change.
- */
-async function readFromCache(
-  asked: Fetch,
-  gateway: Gateway,
-  cached: CachedConsumer,
-  next: Source,
-): Promise<ResponseFrame> {
-  const { call, request } = asked;
-  const deadlineMs = call.startedMs + call.requestedWaitMs;
-  const maxBytes = Math.min(request.maxBytes, gateway.quotas.fetchBytesMax(call));
-  const outcome = await cached.wait({ deadlineMs, minBytes: request.minBytes, maxBytes: Math.max(1, maxBytes) });
-  const reads = outcome === "ready" ? gateway.subscriptions.read(asked, cached, maxBytes) : undefined;
-  if (reads === undefined) {
-    request.maxWaitMs = Math.max(0, Math.ceil(deadlineMs - gateway.clock.monotonicMs()));
-    return routeAndRead(asked, gateway, outcome === "uncached" ? "brokers" : next);
-  }
-  // The cache returns only the topics that have changed.
-  for (const topic of cached.positions.topics.keys())
-    gateway.pipeline.traffic.count(call, "fetch", topic, 0, KafkaError.NONE);
-  return respond(asked, gateway, reads);
-}
-
-/**
- * Finds the broker of each partition. The fetch then goes to the cache if `source` allows that and the cache admits it, and
- * otherwise to those brokers.
- */
-async function routeAndRead(asked: Fetch, gateway: Gateway, source: Source): Promise<ResponseFrame> {
-  const { call, request, session, consumer } = asked;
-  const { image, subscriptions } = gateway;
-  const reads: PartitionRead[] = [];
-  const mayRead = topicAuthorizer(call, gateway, consumer.replicaId);
-  const turn = new LoopTurn(gateway.clock);
-  for (const wanted of session.partitions()) {
-    if (turn.isOver()) await turn.next();
-    reads.push(routeRead(image, wanted, consumer, mayRead));
-  }
-  const routed = { call, request, session, consumer, image, reads };
-  const cached = source === "anywhere" ? subscriptions.admit(routed) : undefined;
-  if (cached !== undefined) return readFromCache(asked, gateway, cached, "brokers");
-  subscriptions.bypass(routed);
-  await readPartitions(call, gateway, reads, request, consumer.rackId);
-  subscriptions.noteReads(routed);
-  return respond(asked, gateway, reads);
+  const asked = { call, request, session, consumer, authorizer: () => topicAuthorizer(call, gateway, replicaId) };
+  return fetchRecords(asked, gateway).then((reads) => respond(asked, gateway, reads));
 }
 
 function respond(
@@ -154,13 +105,9 @@ function respond(
   reads: readonly PartitionRead[],
 ): Promise<ResponseFrame> | ResponseFrame {
   const { call, request, session } = asked;
-  let recordBytes = 0;
-  for (const { result } of reads) recordBytes += bytesOf(result!);
+  const recordBytes = bytesOfAll(reads);
   const throttleTimeMs = gateway.quotas.countFetch(call, recordBytes);
-  if (throttleTimeMs > 0) {
-    gateway.subscriptions.release(call.client);
-    return emptyAnswer(call, throttleTimeMs, KafkaError.NONE, session.emptyAnswer());
-  }
+  if (throttleTimeMs > 0) return emptyAnswer(call, throttleTimeMs, KafkaError.NONE, session.emptyAnswer());
   countFetched(call, gateway, reads);
   const response = new FetchResponseBuilder(call, gateway, session, request);
   if (reads.length > TURN_PARTS) return respondInTurns(response, gateway, reads, recordBytes);

@@ -19,7 +19,6 @@ export function clientLimits(
 ): Limits {
   const idleMs = config.number("connections.max.idle.ms");
   const ageMs = config.number("moldau.connection.max.age.ms");
-  const memoryBytes = config.number("queued.max.request.bytes");
   return {
     ...defaultLimits,
     maxFrameBytes: config.number("socket.request.max.bytes"),
@@ -29,13 +28,19 @@ export function clientLimits(
     maxStallMs: config.number("moldau.connection.stall.ms"),
     loginTimeoutMs: config.isSet(LOGIN_TIMEOUT) ? config.number(LOGIN_TIMEOUT) : Infinity,
     maxHandshakeRate: config.number("moldau.tls.max.handshake.rate"),
-    maxQueuedBytes: memoryBytes > 0 ? memoryBytes : defaultLimits.maxQueuedBytes,
+    maxQueuedBytes: queuedBytesMax(config),
     // With sendfile the buffer holds only references to pages, and a large one saves wake-ups.
     sendBufferBytes: config.isSet(SEND_BUFFER) ? config.number(SEND_BUFFER) : -1,
     tlsSendBufferBytes: config.number(SEND_BUFFER),
     receiveBufferBytes: config.number("socket.receive.buffer.bytes"),
     ...connectionLimits(config),
   };
+}
+
+/** The memory for the requests and the unread responses of all connections. */
+export function queuedBytesMax(config: Pick<DynamicConfig, "number">): number {
+  const memoryBytes = config.number("queued.max.request.bytes");
+  return memoryBytes > 0 ? memoryBytes : defaultLimits.maxQueuedBytes;
 }
 
 /** The current limits on the number of connections; overrides by IP address only, not by host name. */

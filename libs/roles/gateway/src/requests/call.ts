@@ -8,6 +8,7 @@ import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
+import type { FetchingClient } from "../routing/fetch-records";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
 import type { TenantMapping, TenantUser } from "../tenants/tenant-user";
 import type { Fetcher } from "../traces/fetcher";
@@ -125,10 +126,8 @@ export interface ClientInformation {
   writers?: Map<string, TopicWriter>;
   /** Set by its first Fetch request, to identify the group of its deliveries. */
   fetcher?: Fetcher;
-  /** See `Subscriptions.noteReads`. */
-  smallReads?: number;
-  /** Set when the connection has closed. */
-  hasLeft?: boolean;
+  /** Set by its first Fetch request. */
+  fetching?: FetchingClient;
   /** The client's entry in `ClientTraffic`; undefined until its first Produce or Fetch request. */
   traffic?: TrafficEntry;
   /** Set while the connection counts towards a tenant's limits. */

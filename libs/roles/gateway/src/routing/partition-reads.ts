@@ -1,17 +1,18 @@
 import { type Clock, KafkaError, type NodeId } from "@moldau/base";
+import { bytesOf, bytesOfAll, type PartitionRead } from "@moldau/fetch";
 import type { Gateway } from "../gateway";
 import { omitsSeals } from "../mirrors/omits-seals";
 import { openHop } from "../requests/request-trace";
 import { type Call, callContext } from "../requests/call";
 import { askLeader } from "./ask-leader";
 import { deadlineFor } from "./forward";
-import { bytesOf, type Consumer, failedRead, type PartitionRead, rackWithoutNodes } from "./read-routes";
+import { type Consumer, failedRead, rackWithoutNodes } from "./read-routes";
 import { groupByNode, leaderAfter } from "./routes";
 
 /** The replica id of tools that compare replicas (kafka-replica-verification): they read from the connected node, leader or not. */
 const debuggingConsumer = -2;
 
-/** The limits of a fetch request, which apply to all its partitions together. */
+/** The limits of a fetch, which apply to all its partitions together. `responseNeeds` has decided the bytes. */
 interface FetchLimits {
   maxWaitMs: number;
   minBytes: number;
@@ -54,16 +55,14 @@ export function readPartitions(
   // A topic that is unknown or denied holds up no other one, as in Kafka: a consumer that still asks for a deleted topic would never
   // wait again.
   const anyFailed = reads.some(({ result }) => result !== undefined && !isUnknownOrDenied(result.errorCode));
-  // A response above a whole window's bytes would be throttled however long the client waits.
-  const maxBytesInAll = Math.min(request.maxBytes, gateway.quotas.fetchBytesMax(call));
-  const maxBytes = Math.max(1, Math.floor(maxBytesInAll / Math.max(1, byLeader.size)));
+  const maxBytes = Math.max(1, Math.floor(request.maxBytes / Math.max(1, byLeader.size)));
   const { isolationLevel } = request;
   // A seal is the control batch that ends the records which a mirror has copied. Some clients must not receive it.
   const reader = { isolationLevel, rackId, omitsSeals: omitsSeals(call.version, request) || undefined };
   const readFrom: ReadFrom = (leaderId, group, maxWaitMs, minBytes) =>
     readFromNode(call, gateway, leaderId, group, { maxWaitMs, minBytes, maxBytes, ...reader });
   if (byLeader.size > 1 && !anyFailed) {
-    const limits = { maxWaitMs: request.maxWaitMs, minBytes: Math.min(request.minBytes, maxBytesInAll), maxBytes };
+    const limits = { maxWaitMs: request.maxWaitMs, minBytes: request.minBytes, maxBytes };
     return readFromSeveral(byLeader, limits, gateway.clock, readFrom);
   }
   // An error is reported at once.
@@ -103,10 +102,6 @@ async function readFromSeveral(
     // The broker's time is up, or the response has no room for more of its records.
     if (bytesOfAll(first.group) < first.wantedBytes) return;
   }
-}
-
-function bytesOfAll(reads: readonly PartitionRead[]): number {
-  return reads.reduce((sum, { result }) => sum + bytesOf(result!), 0);
 }
 
 /** Whether the consumer has to act on a result, so that the response must not wait. */

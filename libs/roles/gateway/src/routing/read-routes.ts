@@ -1,20 +1,11 @@
-import { KafkaError, type NodeId, type Piece, ZERO_UUID } from "@moldau/base";
+import { KafkaError, type NodeId, ZERO_UUID } from "@moldau/base";
 import { newReadResult, type LocalReadResult } from "@moldau/contracts";
+import type { PartitionRead, WantedPartition } from "@moldau/fetch";
 import type { MetadataImage } from "@moldau/metadata";
-import type { WantedPartition } from "../fetch-sessions";
 import { leaderAfter, routeToLeader } from "./routes";
 
 /** A rack that no node has: it allows reads from followers, as for any consumer with a rack, without making a replica the closest. */
 export const rackWithoutNodes = "(replica verification)";
-
-/** One partition of a fetch, and the broker's result for it. */
-export interface PartitionRead {
-  wanted: WantedPartition;
-  topicId: string;
-  /** The broker to ask: the leader, or the replica that the consumer has chosen. */
-  nodeId: NodeId;
-  result: LocalReadResult | undefined;
-}
 
 /** What a fetch request says about its sender. */
 export interface Consumer {
@@ -52,14 +43,6 @@ export function routeRead(
     read.result = failedRead(read, route.error);
   }
   return read;
-}
-
-/** The bytes of a partition's records. */
-export function bytesOf({ records, recordsInFile, recordsPassedOn }: LocalReadResult): number {
-  const pieces: readonly Piece[] = recordsPassedOn ?? records;
-  let bytes = recordsInFile?.length ?? 0;
-  for (const piece of pieces) bytes += piece.length;
-  return bytes;
 }
 
 export function failedRead(

@@ -1,5 +1,4 @@
 import type { Cell, Metrics } from "@moldau/telemetry";
-import type { CacheMemory } from "./cache-memory";
 
 export interface CacheMetrics {
   readonly subscribedFetches: Cell;
@@ -9,12 +8,12 @@ export interface CacheMetrics {
   readonly evictedBytes: Cell;
 }
 
-export function cacheMetrics(metrics: Metrics, memory: () => CacheMemory): CacheMetrics {
+export function cacheMetrics(metrics: Metrics, limitBytes: number, usedBytes: () => number): CacheMetrics {
   metrics.gauge("moldau_gateway_cache_bytes", "Memory of the cached batches, including those being sent.", [], () => [
-    [[], memory().usedBytes],
+    [[], usedBytes()],
   ]);
   metrics.gauge("moldau_gateway_cache_limit_bytes", "The most memory that the cached batches may use.", [], () => [
-    [[], memory().limitBytes],
+    [[], limitBytes],
   ]);
   const fetches = metrics.counter(
     "moldau_gateway_cache_fetches_total",

@@ -614,7 +614,6 @@ export const subscribeRequest: TwoPasses<SubscribeRequest> = {
 function sizeSubscribeRequest(message: SubscribeRequest, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.subscriptionId) +
     numberFieldSize(message.sequence) +
-    numberFieldSize(message.isolationLevel) +
     stringFieldSize(message.rackId) +
     numberFieldSize(message.ends ? 1 : 0) +
     optionalFieldSize(message.fetchMark) +
@@ -630,7 +629,6 @@ function sizeSubscribeRequest(message: SubscribeRequest, sizes: EmbeddedSizes): 
 function writeSubscribeRequest(message: SubscribeRequest, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeNumberField(target, position, 0x08, message.subscriptionId);
   position = writeNumberField(target, position, 0x10, message.sequence);
-  position = writeNumberField(target, position, 0x18, message.isolationLevel);
   position = writeStringField(target, position, 0x22, message.rackId);
   for (const item of message.added) {
     target[position] = 0x2a;
@@ -663,7 +661,6 @@ function readSubscribeRequest(reader: WireReader): SubscribeRequest {
   const message: SubscribeRequest = {
     subscriptionId: 0,
     sequence: 0,
-    isolationLevel: 0,
     rackId: "",
     added: [],
     removed: [],
@@ -677,7 +674,6 @@ function readSubscribeRequest(reader: WireReader): SubscribeRequest {
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.subscriptionId = reader.int64();
     else if (tag === 0x10) message.sequence = reader.int64();
-    else if (tag === 0x18) message.isolationLevel = reader.int32();
     else if (tag === 0x22) message.rackId = reader.string();
     else if (tag === 0x2a) {
       const outer = reader.enter();

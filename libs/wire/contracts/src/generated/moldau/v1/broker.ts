@@ -157,7 +157,6 @@ export interface SubscribeRequest {
   /** 0 opens the subscription, and a gap ends it. */
   sequence: number;
   /** As in ReadRequest. */
-  isolationLevel: number;
   rackId: string;
   added: SubscribedPartition[];
   removed: UnsubscribedPartition[];
@@ -172,10 +171,7 @@ export interface SubscribeRequest {
   confirms?:
     | boolean
     | undefined;
-  /**
-   * In the first call: the gateway reads the records that updates omit. A broker that agrees ignores `isolation_level`, and
-   * sends the records of a partition only as `followed` requests.
-   */
+  /** Set in the first call. Only brokers of release 0.7 read it: without it, they ignore `followed`. */
   sharesReads?: boolean | undefined;
   followed: FollowedPartition[];
 }
@@ -217,16 +213,13 @@ export interface SubscribeReply {
   fetchMark?:
     | number
     | undefined;
-  /**
-   * With a fetch mark: the broker agrees to `shares_reads`, and a partition leaves whenever its batches are replaced. Only gateways
-   * of release 0.7 read it.
-   */
+  /** Set with a fetch mark. Only gateways of release 0.7 read it: without it, they share no reads. */
   sharesReads?: boolean | undefined;
 }
 
 export interface PartitionUpdate {
   handle: number;
-  /** The records since the previous update: all, or with `shares_reads` possibly none. Absent if the partition has left the subscription. */
+  /** The records since the previous update: all or none. Absent if the partition has left the subscription. */
   result?: NewRecords | undefined;
 }
 
@@ -240,7 +233,7 @@ export interface NewRecords {
   sampled?:
     | SampledRecords
     | undefined;
-  /** With `shares_reads`: the records are below the last stable offset, and `aborted` lists their aborted transactions. */
+  /** The records are below the last stable offset, and `aborted` lists their aborted transactions. */
   isStable?: boolean | undefined;
 }
 
@@ -1862,7 +1855,6 @@ function createBaseSubscribeRequest(): SubscribeRequest {
   return {
     subscriptionId: 0,
     sequence: 0,
-    isolationLevel: 0,
     rackId: "",
     added: [],
     removed: [],
@@ -1882,9 +1874,6 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
     }
     if (message.sequence !== 0) {
       writer.uint32(16).int64(message.sequence);
-    }
-    if (message.isolationLevel !== 0) {
-      writer.uint32(24).int32(message.isolationLevel);
     }
     if (message.rackId !== "") {
       writer.uint32(34).string(message.rackId);
@@ -1943,14 +1932,6 @@ export const SubscribeRequest: MessageFns<SubscribeRequest> = {
             }
 
             message.sequence = longToNumber(reader.int64());
-            continue;
-          }
-          case 3: {
-            if (tag !== 24) {
-              break;
-            }
-
-            message.isolationLevel = reader.int32();
             continue;
           }
           case 4: {

@@ -5,14 +5,12 @@
  */
 import { assert } from "@moldau/base";
 import type { FollowedPartition, NewRecords, SubscribedPartition } from "@moldau/contracts";
-import { type CacheMemory, type Retention, UNUSED_MS } from "./cache-memory";
+import type { CacheContext, Isolation } from "./cache-context";
+import type { Retention } from "./cache-memory";
 import type { Received } from "./cached-range";
-import { type Arrival, PartitionRanges } from "./partition-ranges";
-
-/** An isolation level, by its field in `FollowedPartition`. */
-export type Isolation = "uncommitted" | "committed";
-const ISOLATIONS = ["uncommitted", "committed"] as const;
-const MEMORY_BACKOFF_MS = 2_000;
+import { UNUSED_MS } from "./limits";
+import { PartitionRanges } from "./partition-ranges";
+import type { SharedRead } from "./shared-read";
 
 export interface PartitionReader {
   readonly isolation: Isolation;
@@ -21,20 +19,6 @@ export interface PartitionReader {
   noteChange(partition: CachedPartition): void;
   /** Continues a waiting fetch, after all changes of one event. */
   resume(): void;
-}
-
-export interface ReadWaiter {
-  /** `failed`: the partitions for which the broker has to give each consumer its own response. */
-  onReadEnd(partitions: readonly CachedPartition[], failed: ReadonlySet<CachedPartition>): void;
-}
-
-/** A read at the broker, which further consumers can wait for. */
-export interface ReadInFlight {
-  readonly waiters: Set<ReadWaiter>;
-  /** Whether the broker waits for a download from remote storage if it has no records. */
-  readonly mayWait: boolean;
-  /** Whether the results list their aborted transactions, and so can serve both isolation levels. */
-  readonly isStable: boolean;
 }
 
 /**
@@ -57,7 +41,7 @@ export class CachedPartition {
   readonly ranges: PartitionRanges;
   readonly readers = new Set<PartitionReader>();
   /** The reads at the broker that are in flight, by their fetch offset. */
-  readonly reads = new Map<number, ReadInFlight>();
+  readonly reads = new Map<number, SharedRead>();
   /** What consumers have received since the last report to the broker. */
   readonly served = { fetches: 0, sizeBytes: 0 };
   readonly followed: FollowedPartition;
@@ -67,8 +51,8 @@ export class CachedPartition {
   highWatermark = -1;
   lastStableOffset = -1;
   logStartOffset = -1;
-  /** When batches last found no memory. Monotonic. */
-  #rejectedMs = -Infinity;
+  /** Whether its batches have been too large for the cache since the last sweep. Its consumers then read from the broker. */
+  lacksMemory = false;
   #sharing: Sharing = { state: "unknown" };
   /** The end at which a consumer has last waited. */
   #followedOffset = Infinity;
@@ -77,9 +61,9 @@ export class CachedPartition {
 
   constructor(
     readonly subscribed: SubscribedPartition,
-    memory: CacheMemory,
+    private readonly context: Pick<CacheContext, "memory" | "time">,
   ) {
-    this.ranges = new PartitionRanges(memory);
+    this.ranges = new PartitionRanges(context.memory);
     this.followed = { handle: subscribed.handle, uncommitted: false, committed: false };
   }
 
@@ -88,58 +72,42 @@ export class CachedPartition {
     return isolation === "committed" ? this.lastStableOffset : this.highWatermark;
   }
 
-  /** Returns the retention for the batches of a read from this offset. */
-  retentionOf(fetchOffset: number): Retention {
-    const isFollowed = this.followed.committed || this.followed.uncommitted;
-    return isFollowed && fetchOffset >= this.#followedOffset ? "tail" : "replay";
-  }
-
-  /** `isLasting`: the broker reports each change of these records, so they stay valid. */
-  update(
-    update: NewRecords,
-    { isStable, isLasting, nowMs }: { isStable: boolean; isLasting: boolean; nowMs: number },
-  ): void {
+  /** `isLocal`: see `Route`. */
+  update(update: NewRecords, isLocal: boolean): void {
     assert(this.state !== "ended", "a partition is updated after it has left its subscription");
     this.state = "known";
     this.highWatermark = update.highWatermark;
     this.lastStableOffset = update.lastStableOffset;
     this.logStartOffset = update.logStartOffset;
-    if (update.records.length > 0) {
-      const retention = isLasting && this.#isSharingLikely(nowMs) ? "tail" : "brief";
-      this.keep(update, { fetchOffset: undefined, isStable, retention, isDelivered: false, nowMs });
-    }
+    if (update.records.length > 0)
+      this.#keep(update, undefined, update.isStable === true, !isLocal && this.#isSharingLikely() ? "tail" : "brief");
     this.#noteChange();
   }
 
-  /** Adds batches that consumers wait for. Returns false if the memory did not suffice. */
-  keep(received: Received, arrival: Arrival): boolean {
-    const isKept = this.ranges.add(received, arrival);
-    if (!isKept) this.#rejectedMs = arrival.nowMs;
-    return isKept;
-  }
-
-  /** Whether a shared read would probably be discarded, because slow consumers hold the memory, or the batches are too large for it. */
-  lacksMemory(nowMs: number): boolean {
-    return nowMs - this.#rejectedMs < MEMORY_BACKOFF_MS;
+  /** Adds the batches of a shared read. Returns false if the memory did not suffice. */
+  keepRead(received: Received, fetchOffset: number, isStable: boolean): boolean {
+    const isNew = (this.followed.committed || this.followed.uncommitted) && fetchOffset >= this.#followedOffset;
+    return this.#keep(received, fetchOffset, isStable, isNew ? "tail" : "replay");
   }
 
   /** Keeps what its only consumer has read from the broker, for a consumer that may start later. */
-  keepDelivered(received: Received, read: { fetchOffset: number; isStable: boolean; nowMs: number }): void {
-    if (this.state !== "known" || !this.#isSharingLikely(read.nowMs)) return;
-    const isKept = this.ranges.add(received, { retention: "replay", isDelivered: true, ...read });
+  keepDelivered(received: Received, fetchOffset: number, isStable: boolean): void {
+    if (this.state !== "known" || !this.#isSharingLikely()) return;
+    const { nowMs } = this.context.time;
+    const isKept = this.ranges.add(received, { fetchOffset, isStable, retention: "replay", isDelivered: true, nowMs });
     if (!isKept) this.#sharing = { state: "disproved" };
   }
 
   /** `seen`: a second consumer reads the batches. `possible`: keeping them costs little. */
-  expectSharing(evidence: "seen" | "possible", nowMs: number): void {
+  expectSharing(evidence: "seen" | "possible"): void {
     if (evidence === "seen" || this.#sharing.state === "unknown")
-      this.#sharing = { state: "likely", untilMs: nowMs + UNUSED_MS };
+      this.#sharing = { state: "likely", untilMs: this.context.time.nowMs + UNUSED_MS };
   }
 
   /** Notes that a consumer has reached the end. Returns true if the broker has to be told. */
   follow(isolation: Isolation): boolean {
     this.#reachedEnd[isolation] = true;
-    this.#followedOffset = this.endOffset(isolation);
+    this.#followedOffset = this.state === "known" ? this.endOffset(isolation) : this.subscribed.fetchOffset;
     if (this.followed[isolation]) return false;
     this.followed[isolation] = true;
     return true;
@@ -148,7 +116,7 @@ export class CachedPartition {
   /** Stops following at the isolation levels that are no longer needed. Returns true if the broker has to be told. */
   unfollow(): boolean {
     let isChanged = false;
-    for (const isolation of ISOLATIONS) {
+    for (const isolation of ["uncommitted", "committed"] as const) {
       if (this.followed[isolation] && !this.#isNeeded(isolation)) {
         this.followed[isolation] = false;
         isChanged = true;
@@ -165,8 +133,16 @@ export class CachedPartition {
     this.#noteChange();
   }
 
-  #isSharingLikely(nowMs: number): boolean {
-    if (this.#sharing.state === "likely" && nowMs > this.#sharing.untilMs) this.#sharing = { state: "disproved" };
+  #keep(received: Received, fetchOffset: number | undefined, isStable: boolean, retention: Retention): boolean {
+    const { nowMs } = this.context.time;
+    const isKept = this.ranges.add(received, { fetchOffset, isStable, retention, isDelivered: false, nowMs });
+    this.lacksMemory ||= !isKept;
+    return isKept;
+  }
+
+  #isSharingLikely(): boolean {
+    if (this.#sharing.state === "likely" && this.context.time.nowMs > this.#sharing.untilMs)
+      this.#sharing = { state: "disproved" };
     return this.#sharing.state === "likely";
   }
 

@@ -1,12 +1,5 @@
 import { isTransactional, lastOffset, readBatchHeader } from "@moldau/record-batch";
-import {
-  type Block,
-  type BlockOwner,
-  type CacheMemory,
-  type ResponseBlocks,
-  type Retention,
-  roomIn,
-} from "./cache-memory";
+import { type Block, type BlockOwner, type CacheMemory, type Retention, roomIn } from "./cache-memory";
 import {
   type AbortedSpan,
   abortedSpans,
@@ -24,7 +17,7 @@ import {
 const NONE: readonly never[] = [];
 
 /** How batches have reached the gateway. */
-export interface Arrival {
+interface Arrival {
   /** The offset that was requested; undefined for an update. */
   readonly fetchOffset: number | undefined;
   /** Whether the batches were below the last stable offset, and their aborted transactions are listed. */
@@ -43,12 +36,8 @@ export interface Selection {
   readonly nextOffset: number;
 }
 
-export interface SelectionLimits extends SliceLimits {
+interface SelectionLimits extends SliceLimits {
   readonly isCommitted: boolean;
-  /** Ranges that were received earlier do not count. Monotonic. */
-  readonly notBeforeMs: number;
-  /** Holds the slices' blocks. Undefined if the batches are only counted. */
-  readonly blocks?: ResponseBlocks | undefined;
 }
 
 /** The cached batches of one partition. Ranges do not overlap, there may be gaps between them, and any may be evicted at any time. */
@@ -110,7 +99,7 @@ export class PartitionRanges implements BlockOwner {
 
   /** The batches from `fetchOffset` on, as far as they are cached without a gap. */
   select(limits: SelectionLimits): Selection {
-    const { fetchOffset, endOffset, maxBytes, atLeastOne, isCommitted, notBeforeMs, blocks } = limits;
+    const { fetchOffset, endOffset, maxBytes, atLeastOne, isCommitted } = limits;
     const slices: Slice[] = [];
     let sizeBytes = 0;
     let nextOffset = fetchOffset;
@@ -119,7 +108,6 @@ export class PartitionRanges implements BlockOwner {
       const isUsable =
         range !== undefined &&
         range.fromOffset <= nextOffset &&
-        range.receivedMs >= notBeforeMs &&
         suitsIsolation(range, isCommitted) &&
         this.#verify(range);
       if (!isUsable) return { slices, sizeBytes, nextOffset, stop: "missing" };
@@ -129,10 +117,7 @@ export class PartitionRanges implements BlockOwner {
         maxBytes: maxBytes - sizeBytes,
         atLeastOne: atLeastOne && sizeBytes === 0,
       });
-      if (slice.end > slice.start) {
-        if (blocks?.tryHold(range.block) === false) return { slices, sizeBytes, nextOffset, stop: "full" };
-        slices.push(slice);
-      }
+      if (slice.end > slice.start) slices.push(slice);
       sizeBytes += slice.end - slice.start;
       nextOffset = slice.toOffset;
       if (nextOffset < Math.min(range.toOffset, endOffset)) return { slices, sizeBytes, nextOffset, stop: "full" };

@@ -1,31 +1,16 @@
-import { Lent, type NodeId } from "@moldau/base";
+import { Lent } from "@moldau/base";
 import type { FollowedPartition, SubscribedPartition, SubscribeReply, SubscribeRequest } from "@moldau/contracts";
-import type { CallContext } from "@moldau/rpc";
-import { CachedPartition, type Isolation, type PartitionReader } from "./cached-partition";
+import type { CacheContext, Isolation, Route, Timed } from "./cache-context";
+import { CachedPartition, type PartitionReader } from "./cached-partition";
 import { MarkAnnouncements } from "./fetch-marks";
-import type { SubscriptionOptions } from "./subscription-options";
+import { CALLS_MAX, IDLE_MS } from "./limits";
 
-/**
- * Each waiting call lets the broker send one update. Calls are refilled together, from CALLS_MIN to CALLS_MAX, so that they share
- * a message.
- */
-const CALLS_MAX = 32;
-const CALLS_MIN = 8;
-/** No call reaches this deadline in normal operation: each sweep adds a call, and the broker then returns the oldest. */
-const DEADLINE_MS = 60_000;
-/** The subscription ends after this many sweeps without records, because the consumers' own reads cost less. */
-const IDLE_SWEEPS = 5;
 /** The consumers of one update return at about the same time, and share the calls that announce their fetches. */
 const ANNOUNCEMENT_PAUSE_MS = 1;
 
-class WaitingCall extends Lent implements CallContext {
-  readonly traceparent = "";
-  readonly deadlineMs = DEADLINE_MS;
+interface WaitingCall {
+  readonly lent: Lent;
   reply: SubscribeReply | undefined;
-
-  constructor(readonly callerNodeId: NodeId) {
-    super();
-  }
 }
 
 /**
@@ -36,7 +21,7 @@ class WaitingCall extends Lent implements CallContext {
  * served from the cache only then, so it never sees older data than a read at the broker would. After any failure the
  * subscription ends with all its partitions, and consumers read from the broker.
  */
-export class BrokerSubscription {
+export class BrokerSubscription implements Timed {
   hasEnded = false;
   /** The known partitions are recent enough for the fetches up to this mark; see `FetchMarks`. */
   confirmedMark = -1;
@@ -45,7 +30,7 @@ export class BrokerSubscription {
   /** The mark of the latest call. */
   #sentMark = -1;
   #announcedMs = -Infinity;
-  #announcing: NodeJS.Timeout | undefined;
+  #isAnnouncing = false;
   /** The readers that wait for a higher `confirmedMark`, and the highest of their marks. */
   #unconfirmed = new Set<PartitionReader>();
   #awaitedMark = -1;
@@ -58,9 +43,18 @@ export class BrokerSubscription {
   readonly #refollowed = new Set<CachedPartition>();
   #sequence = 0;
   #lastHandle = 0;
-  #idleSweeps = 0;
+  /** When records last arrived or were served. */
+  #activeMs: number;
+  readonly #broker: Pick<Route, "nodeId" | "rackId" | "isLocal">;
 
-  constructor(readonly options: SubscriptionOptions) {}
+  constructor(
+    private readonly context: CacheContext,
+    private readonly subscriptionId: number,
+    { nodeId, rackId, isLocal }: Route,
+  ) {
+    this.#broker = { nodeId, rackId, isLocal };
+    this.#activeMs = context.time.nowMs;
+  }
 
   partitionOf(topicId: string, partition: number): CachedPartition | undefined {
     return this.#partitions.get(topicId)?.get(partition);
@@ -79,7 +73,7 @@ export class BrokerSubscription {
       for (const reader of known.readers) reader.resume();
     }
     const subscribed = { handle: ++this.#lastHandle, ...wanted };
-    const added = new CachedPartition(subscribed, this.options.memory);
+    const added = new CachedPartition(subscribed, this.context);
     const ofTopic = this.#partitions.get(topicId) ?? new Map<number, CachedPartition>();
     this.#partitions.set(topicId, ofTopic.set(partition, added));
     this.#byHandle.set(subscribed.handle, added);
@@ -111,30 +105,37 @@ export class BrokerSubscription {
 
   /** Call this when a fetch begins to wait. It may announce the fetch's mark to the broker; see `MarkAnnouncements`. */
   noteWait(): void {
-    if (!this.announcements.takeNext() || this.#announcing !== undefined) return;
-    if (this.options.clock.monotonicMs() - this.#announcedMs >= ANNOUNCEMENT_PAUSE_MS) this.#announce();
-    else this.#announcing = setTimeout(() => this.#announce(), ANNOUNCEMENT_PAUSE_MS).unref();
+    if (!this.announcements.takeNext() || this.#isAnnouncing) return;
+    const atMs = this.#announcedMs + ANNOUNCEMENT_PAUSE_MS;
+    this.#isAnnouncing = this.context.time.nowMs < atMs;
+    if (this.#isAnnouncing) this.context.effects.push({ kind: "timer", owner: this, atMs });
+    else this.#announce();
+  }
+
+  onTimer(): void {
+    this.#announce();
   }
 
   /** Call every second. Drops what is not used, and reports to the broker. */
   sweep(): void {
     let hasBatches = false;
     for (const partition of this.#byHandle.values()) {
-      const isKept = this.options.sharesReads && !partition.ranges.isEmpty;
+      const isKept = !this.#broker.isLocal && !partition.ranges.isEmpty;
       hasBatches ||= isKept;
       if (partition.isWanted || partition.readers.size > 0 || isKept) {
         this.#report(partition);
         this.unfollow(partition);
       } else this.#unsubscribe(partition);
-      partition.isWanted = false;
+      partition.isWanted = partition.lacksMemory = false;
     }
-    if (this.#byHandle.size === 0 || (++this.#idleSweeps > IDLE_SWEEPS && !hasBatches)) this.end();
+    const isIdle = this.context.time.nowMs - this.#activeMs > IDLE_MS && !hasBatches;
+    if (this.#byHandle.size === 0 || isIdle) this.end();
     else this.#refill();
   }
 
   /** Consumers have received records of its partitions. */
   noteActivity(): void {
-    this.#idleSweeps = 0;
+    this.#activeMs = this.context.time.nowMs;
   }
 
   end(): void {
@@ -171,9 +172,9 @@ export class BrokerSubscription {
   }
 
   #announce(): void {
-    this.#announcing = undefined;
-    if (this.hasEnded || this.#sentMark === this.options.marks.latest) return;
-    this.#announcedMs = this.options.clock.monotonicMs();
+    this.#isAnnouncing = false;
+    if (this.hasEnded || this.#sentMark === this.context.marks.latest) return;
+    this.#announcedMs = this.context.time.nowMs;
     this.#call(undefined);
   }
 
@@ -191,18 +192,18 @@ export class BrokerSubscription {
 
   /** Sends one call with the pending changes. With `confirms`, the broker responds with an update at once. */
   #call(confirms: true | undefined): void {
-    const { subscriptionId, isolationLevel, rackId, callerNodeId, marks, sharesReads } = this.options;
+    const { marks, effects } = this.context;
+    const { nodeId, rackId } = this.#broker;
     const { added, removed, served } = this.#changes;
     const followed: FollowedPartition[] = [];
     for (const partition of this.#refollowed) followed.push({ ...partition.followed });
     // An added partition gets an update at once.
     if (confirms || added.length > 0) this.#requestedMark = marks.latest;
     this.#sentMark = marks.latest;
-    const call = new WaitingCall(callerNodeId);
+    const call: WaitingCall = { lent: new Lent(), reply: undefined };
     const request: SubscribeRequest = {
-      subscriptionId,
+      subscriptionId: this.subscriptionId,
       sequence: this.#sequence++,
-      isolationLevel,
       rackId,
       added,
       removed,
@@ -211,18 +212,13 @@ export class BrokerSubscription {
       ends: this.hasEnded,
       fetchMark: marks.latest,
       confirms,
-      sharesReads: (sharesReads && this.#sequence === 1) || undefined,
+      sharesReads: this.#sequence === 1 || undefined,
     };
     this.#changes = noChanges();
     this.#refollowed.clear();
     this.#calls.push(call);
-    this.options
-      .broker()
-      .subscribe(request, call)
-      .then(
-        (reply) => this.#onReply(call, reply),
-        () => this.#onReply(call, { updates: [], hasEnded: true }),
-      );
+    const onReply = (reply: SubscribeReply = { updates: [], hasEnded: true }) => this.#onReply(call, reply);
+    effects.push({ kind: "subscribe", nodeId, request, lent: call.lent, onReply });
   }
 
   /** Replies may overtake each other, and are applied in the order of the calls. */
@@ -232,36 +228,27 @@ export class BrokerSubscription {
     while (this.#calls[0]?.reply !== undefined) {
       const first = this.#calls.shift()!;
       this.#apply(first.reply!);
-      first.giveBack();
+      first.lent.giveBack();
     }
-    if (this.#calls.length <= CALLS_MIN && !this.hasEnded) this.#refill();
+    // Calls are refilled together, so that they share a message.
+    if (this.#calls.length <= CALLS_MAX / 4 && !this.hasEnded) this.#refill();
   }
 
   #apply({ updates, fetchMark }: SubscribeReply): void {
     // The broker has returned a surplus call, or the subscription has ended.
     if (fetchMark === undefined) return;
     // A higher mark is from an earlier process of this node.
-    if (fetchMark > this.options.marks.latest) return this.end();
-    const { sharesReads } = this.options;
+    if (fetchMark > this.context.marks.latest) return this.end();
     this.confirmedMark = fetchMark;
-    const nowMs = this.options.clock.monotonicMs();
     const readers = this.#unconfirmed;
     this.#unconfirmed = new Set();
-    let sizeBytes = 0;
     for (const { handle, result } of updates) {
-      for (const { length } of result?.records ?? []) sizeBytes += length;
+      if (result !== undefined && result.records.length > 0) this.noteActivity();
       const partition = this.#byHandle.get(handle);
       if (partition === undefined) continue;
       if (result === undefined) this.#remove(partition);
-      else {
-        const isStable = sharesReads ? result.isStable === true : this.options.isolationLevel === 1;
-        partition.update(result, { isStable, isLasting: sharesReads, nowMs });
-      }
+      else partition.update(result, this.#broker.isLocal);
       for (const reader of partition.readers) readers.add(reader);
-    }
-    if (sizeBytes > 0) {
-      this.noteActivity();
-      this.options.onReceived(sizeBytes);
     }
     // Readers continue only now, when all partitions have the update.
     for (const reader of readers) reader.resume();

@@ -1,4 +1,5 @@
-import { assert, BufferPool, type Clock } from "@moldau/base";
+import { assert, BufferPool } from "@moldau/base";
+import { BLOCK_BYTES_MAX, BLOCKS_MIN, BRIEF_MS, HELD_PART, keptBytesMax, UNUSED_MS } from "./limits";
 
 /**
  * Why batches are kept.
@@ -9,19 +10,8 @@ import { assert, BufferPool, type Clock } from "@moldau/base";
  */
 export type Retention = "brief" | "tail" | "replay";
 
-export const BRIEF_MS = 500;
-/** Memory that no consumer has used for this long is freed. */
-export const UNUSED_MS = 30_000;
-const LIFETIME_MS: Record<Retention, number> = { brief: BRIEF_MS, tail: UNUSED_MS, replay: UNUSED_MS };
-
-const BLOCK_BYTES_MIN = 4 * 1024;
-const BLOCK_BYTES_MAX = 1024 * 1024;
-/** The limit holds at least this many blocks, so that an eviction removes a small part of the cache. */
-const BLOCKS_MIN = 16;
 /** Covers the objects that describe a range. */
 const RANGE_OVERHEAD_BYTES = 256;
-/** The blocks of one response may take the limit divided by this number. */
-const RESPONSE_PART = 8;
 
 export interface BlockOwner {
   /** The owner must forget its ranges in the block. */
@@ -36,8 +26,9 @@ export interface Block {
   filledBytes: number;
   /** This block's part of `CacheMemory.usedBytes`. */
   chargedBytes: number;
-  /** The responses that are being sent from it, plus one until it is evicted. */
+  /** The responses that are being sent from it. */
   holders: number;
+  isEvicted: boolean;
   /** When the block was last used (monotonic). */
   usedMs: number;
 }
@@ -62,21 +53,24 @@ class Queue {
 export class CacheMemory {
   usedBytes = 0;
   readonly blockBytes: number;
-  /** See `ResponseBlocks`. */
-  readonly responseBytesMax: number;
+  /** The blocks from which responses are being sent. */
+  heldBytes = 0;
   readonly #queues: Record<Retention, Queue> = { brief: new Queue(), tail: new Queue(), replay: new Queue() };
   readonly #pool: BufferPool;
 
   constructor(
     readonly limitBytes: number,
-    private readonly clock: Pick<Clock, "monotonicMs">,
+    private readonly time: { readonly nowMs: number },
     /** Counts the bytes that are evicted for lack of memory. */
     private readonly evicted = { value: 0 },
   ) {
     const fitting = 2 ** Math.floor(Math.log2(limitBytes / BLOCKS_MIN));
-    this.blockBytes = Math.max(BLOCK_BYTES_MIN, Math.min(BLOCK_BYTES_MAX, fitting));
-    this.responseBytesMax = Math.floor(limitBytes / RESPONSE_PART);
+    this.blockBytes = Math.min(BLOCK_BYTES_MAX, fitting);
     this.#pool = new BufferPool(2 * this.blockBytes);
+  }
+
+  get keptBytesMax(): number {
+    return keptBytesMax(this);
   }
 
   /**
@@ -91,16 +85,26 @@ export class CacheMemory {
     if (block === undefined) return undefined;
     this.#charge(block, RANGE_OVERHEAD_BYTES);
     block.owners.add(owner);
-    block.usedMs = this.clock.monotonicMs();
+    block.usedMs = this.time.nowMs;
     return block;
   }
 
-  /** Keeps the block's bytes unchanged until the returned function is called. */
-  hold(block: Block): () => void {
-    assert(block.holders > 0, "a response uses a block that has been freed");
-    block.holders++;
-    if (block.retention !== "brief") block.usedMs = this.clock.monotonicMs();
-    return () => this.#release(block);
+  /**
+   * Lends bytes to one response, until `giveBack`. Partitions share blocks, so a few megabytes of one partition can lie in all of them.
+   * A stalled consumer would then leave no memory for the others, so the bytes beyond `HELD_PART` are copied.
+   */
+  lend(): { bytesOf(block: Block, start: number, end: number): Uint8Array; giveBack(): void } {
+    const held = new Set<Block>();
+    return {
+      bytesOf: (block, start, end) => {
+        assert(!block.isEvicted, "a response uses a block that has been evicted");
+        if (block.retention !== "brief") block.usedMs = this.time.nowMs;
+        if (!held.has(block) && !this.#tryHold(block)) return block.bytes.slice(start, end);
+        held.add(block);
+        return block.bytes.subarray(start, end);
+      },
+      giveBack: () => held.forEach((block) => this.#release(block)),
+    };
   }
 
   /** Removes an owner that has no ranges in the block any more. The block is evicted with its last owner. */
@@ -120,15 +124,17 @@ export class CacheMemory {
     // Steady traffic reuses each expired block at once, which saves the page faults of a new one.
     if (queue.oldest !== undefined && this.#isExpired(queue.oldest)) this.#evict(queue.oldest);
     const length = Math.max(sizeBytes, this.blockBytes);
-    if (length > this.limitBytes / 2 || !this.#makeRoom(length + RANGE_OVERHEAD_BYTES, mayEvict)) return undefined;
+    if (length > this.keptBytesMax || !this.#makeRoom(length + RANGE_OVERHEAD_BYTES, mayEvict)) return undefined;
     const bytes = length === this.blockBytes ? this.#pool.take(length) : new Uint8Array(length);
+    assert(bytes.length === length, "the cache is too small for the buffers of its pool");
     const block: Block = {
       bytes,
       retention,
       owners: new Set(),
       filledBytes: 0,
       chargedBytes: 0,
-      holders: 1,
+      holders: 0,
+      isEvicted: false,
       usedMs: 0,
     };
     queue.blocks.add(block);
@@ -154,7 +160,7 @@ export class CacheMemory {
   }
 
   #isExpired({ usedMs, retention }: Block): boolean {
-    return this.clock.monotonicMs() - usedMs > LIFETIME_MS[retention];
+    return this.time.nowMs - usedMs > (retention === "brief" ? BRIEF_MS : UNUSED_MS);
   }
 
   #charge(block: Block, sizeBytes: number): void {
@@ -171,39 +177,28 @@ export class CacheMemory {
     queue.chargedBytes -= block.chargedBytes;
     for (const owner of block.owners) owner.onEvicted(block);
     block.owners.clear();
-    this.#release(block);
+    block.isEvicted = true;
+    this.#freeIfUnused(block);
+  }
+
+  #tryHold(block: Block): boolean {
+    const heldBytes = this.heldBytes + (block.holders === 0 ? block.bytes.length : 0);
+    if (heldBytes > this.limitBytes / HELD_PART) return false;
+    this.heldBytes = heldBytes;
+    block.holders++;
+    return true;
   }
 
   #release(block: Block): void {
-    if (--block.holders > 0) return;
+    assert(block.holders > 0, "a response is released twice");
+    if (--block.holders === 0) this.heldBytes -= block.bytes.length;
+    this.#freeIfUnused(block);
+  }
+
+  #freeIfUnused(block: Block): void {
+    if (block.holders > 0 || !block.isEvicted) return;
     this.usedBytes -= block.chargedBytes;
     this.#pool.give(block.bytes);
-  }
-}
-
-/**
- * The blocks that one response is sent from. Partitions share blocks, so a few megabytes of one partition can lie in all of them, and
- * without a limit a single stalled consumer would leave no memory for the others.
- */
-export class ResponseBlocks {
-  readonly #held = new Set<Block>();
-  #heldBytes = 0;
-
-  constructor(
-    private readonly memory: CacheMemory,
-    /** Registers a function to call when the response has been sent. */
-    private readonly lend: (giveBack: () => void) => void,
-  ) {}
-
-  /** Returns false if the response has to end before this block. It can always hold its first one. */
-  tryHold(block: Block): boolean {
-    if (this.#held.has(block)) return true;
-    const heldBytes = this.#heldBytes + block.bytes.length;
-    if (this.#held.size > 0 && heldBytes > this.memory.responseBytesMax) return false;
-    this.#held.add(block);
-    this.#heldBytes = heldBytes;
-    this.lend(this.memory.hold(block));
-    return true;
   }
 }
 

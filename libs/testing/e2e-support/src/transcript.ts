@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 
 /**
@@ -24,5 +25,5 @@ export function runTranscript(path: string, step: (command: string, args: Map<st
   }
   const actual = answered.join("\n\n") + "\n";
   if (process.env.UPDATE_TRANSCRIPTS) writeFileSync(path, actual);
-  else expect(actual).toBe(text);
+  else assert.equal(actual, text);
 }

@@ -1,22 +1,7 @@
-import type { NodeId } from "@moldau/base";
-import type { MetadataImage } from "@moldau/metadata";
 import type { FetchContext, WantedPartition } from "../fetch-sessions";
-import { type Consumer, routeRead } from "../routing/read-routes";
 import type { BrokerSubscription } from "./broker-subscription";
+import type { PartitionName, Route } from "./cache-context";
 import type { CachedPartition, PartitionReader } from "./cached-partition";
-
-/** What a consumer's fetches were routed by. If any of it changes, they are routed again. */
-export interface ConsumerTerms {
-  readonly subscription: BrokerSubscription;
-  readonly nodeId: NodeId;
-  readonly image: MetadataImage;
-  readonly consumer: Consumer;
-  readonly isolationLevel: number;
-}
-
-type PartitionAddress = Pick<WantedPartition, "topicId" | "topicName" | "partition">;
-
-const mayReadAll = (): boolean => true;
 
 /**
  * The partitions that one connection fetches from the cache. With a fetch session, a fetch examines only those that its request names,
@@ -34,13 +19,10 @@ export class ConsumerPositions {
   #session: FetchContext | undefined;
 
   constructor(
-    private readonly terms: ConsumerTerms,
+    private readonly subscription: BrokerSubscription,
+    private readonly route: Route,
     private readonly reader: PartitionReader,
   ) {}
-
-  get size(): number {
-    return this.#positions.size;
-  }
 
   of(partition: CachedPartition): WantedPartition {
     return this.#positions.get(partition)!;
@@ -54,6 +36,7 @@ export class ConsumerPositions {
     const followsPreviousFetch =
       increment !== undefined &&
       previous?.sessionId === session.sessionId &&
+      !previous.hasEmptyAnswer &&
       previous.increment?.sessionEpoch === increment.sessionEpoch - 1;
     return followsPreviousFetch ? this.#seekChanges(increment) : this.#seekAll(session);
   }
@@ -70,7 +53,7 @@ export class ConsumerPositions {
 
   /** Leaves all partitions. Those without other consumers get no further records. */
   close(): void {
-    const { subscription } = this.terms;
+    const { subscription } = this;
     for (const partition of this.#positions.keys()) {
       this.#leave(partition);
       if (partition.readers.size === 0 && partition.state !== "ended") subscription.unfollow(partition);
@@ -98,17 +81,14 @@ export class ConsumerPositions {
    * epoch, the consumer asks for a check of divergence, or it is routed to another broker.
    */
   #want(wanted: WantedPartition): boolean {
-    const { image, consumer, nodeId } = this.terms;
     const { currentLeaderEpoch, topicName } = wanted;
     const partition = this.#partitionOf(wanted);
     if (partition === undefined || wanted.lastFetchedEpoch >= 0) return false;
     const { topicId, leaderEpoch } = partition.subscribed;
     if (currentLeaderEpoch !== -1 && currentLeaderEpoch !== leaderEpoch) return false;
     if (!this.#positions.has(partition)) {
-      const isCurrent = image.partition(topicId, wanted.partition)?.leaderEpoch === leaderEpoch;
-      // A session may have resolved the topic's id before the topic was known.
-      const isNamed = image.topicsById.get(topicId)?.name === topicName;
-      if (!isCurrent || !isNamed || routeRead(image, wanted, consumer, mayReadAll).nodeId !== nodeId) return false;
+      const isCurrent = this.route.leaderEpochOf(topicId, wanted.partition) === leaderEpoch;
+      if (!isCurrent || !this.route.includes(wanted, topicId)) return false;
       partition.readers.add(this.reader);
       const partitions = (this.topics.get(topicName)?.partitions ?? 0) + 1;
       this.topics.set(topicName, { partitions, counting: partition });
@@ -118,17 +98,15 @@ export class ConsumerPositions {
     return true;
   }
 
-  #forget(forgotten: PartitionAddress): boolean {
+  #forget(forgotten: PartitionName): boolean {
     const partition = this.#partitionOf(forgotten);
     if (partition === undefined || !this.#positions.has(partition)) return false;
     this.#leave(partition);
     return true;
   }
 
-  #partitionOf({ topicId, topicName, partition }: PartitionAddress): CachedPartition | undefined {
-    const { image, consumer, subscription } = this.terms;
-    const id = consumer.usesTopicIds ? topicId : (image.topicsByName.get(topicName)?.id ?? "");
-    return subscription.partitionOf(id, partition);
+  #partitionOf(name: PartitionName): CachedPartition | undefined {
+    return this.subscription.partitionOf(this.route.topicIdOf(name), name.partition);
   }
 
   #leave(partition: CachedPartition): void {

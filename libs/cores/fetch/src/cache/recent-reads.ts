@@ -1,5 +1,5 @@
-import type { Clock } from "@moldau/base";
-import { UNUSED_MS } from "./cache-memory";
+import { bytesOf, type PartitionRead } from "../partition-read";
+import { UNUSED_MS } from "./limits";
 
 /** Further positions are not recorded, so that their consumers read from the brokers. About 30 MB. */
 const POSITIONS_MAX = 250_000;
@@ -9,17 +9,12 @@ const OFFSET_BYTES = 1_000;
 /** A consumer's connection. */
 interface Reader {
   /** Set when the connection has closed. */
-  hasLeft?: boolean;
+  readonly hasLeft: boolean;
 }
 
 export interface Address {
   readonly topicId: string;
   readonly partition: number;
-}
-
-interface Response {
-  readonly fetchOffset: number;
-  readonly sizeBytes: number;
 }
 
 interface Position {
@@ -58,8 +53,9 @@ export class RecentReads {
   /** The reads, by topic id and partition. */
   readonly #topics = new Map<string, Map<number, PartitionReads>>();
   #count = 0;
+  #sweptMs = 0;
 
-  constructor(private readonly clock: Pick<Clock, "monotonicMs">) {}
+  constructor(private readonly time: { readonly nowMs: number }) {}
 
   get isEmpty(): boolean {
     return this.#count === 0;
@@ -71,7 +67,7 @@ export class RecentReads {
 
   /** Records a fetch offset. Returns false if the consumer has not moved since its last fetch. */
   note(reader: Reader, { topicId, partition }: Address, offset: number): boolean {
-    const notedMs = this.clock.monotonicMs();
+    const notedMs = this.time.nowMs;
     let positions = this.of(topicId, partition);
     const known = positions?.byReader.get(reader);
     if (known === undefined) {
@@ -94,15 +90,21 @@ export class RecentReads {
     return true;
   }
 
-  noteResponse(reader: Reader, address: Address, { fetchOffset, sizeBytes }: Response): void {
-    this.note(reader, address, fetchOffset);
-    const known = this.of(address.topicId, address.partition)?.byReader.get(reader);
-    if (known !== undefined) known.sizeBytes = sizeBytes;
+  noteResponse(reader: Reader, reads: readonly PartitionRead[]): void {
+    for (const { wanted, result } of reads) {
+      const sizeBytes = bytesOf(result!);
+      if (sizeBytes === 0) continue;
+      this.note(reader, result!, wanted.fetchOffset);
+      const known = this.of(result!.topicId, result!.partition)?.byReader.get(reader);
+      if (known !== undefined) known.sizeBytes = sizeBytes;
+    }
   }
 
-  /** Forgets the positions that are older than any batch that was cached for them. */
+  /** Forgets the positions that are older than any batch that was cached for them. They are many, so most calls do nothing. */
   sweep(): void {
-    const limitMs = this.clock.monotonicMs() - UNUSED_MS;
+    if (this.time.nowMs - this.#sweptMs < UNUSED_MS / 3) return;
+    this.#sweptMs = this.time.nowMs;
+    const limitMs = this.time.nowMs - UNUSED_MS;
     for (const [topicId, ofTopic] of this.#topics) {
       for (const [partition, { byReader }] of ofTopic) {
         for (const [reader, { notedMs }] of byReader) if (notedMs < limitMs && byReader.delete(reader)) this.#count--;

@@ -132,6 +132,8 @@ export class FetchContext {
   readonly size: number;
   /** The changes to the session's previous request; undefined for a full fetch. */
   readonly increment: FetchSessionRequest | undefined;
+  /** Whether its results were discarded, so that the next response has to consider all partitions. */
+  hasEmptyAnswer = false;
 
   constructor(
     private readonly request: FetchSessionRequest,
@@ -158,6 +160,7 @@ export class FetchContext {
    * session id.
    */
   emptyAnswer(): number {
+    this.hasEmptyAnswer = true;
     this.discardSession?.();
     return this.increment === undefined ? 0 : this.sessionId;
   }
