@@ -2,6 +2,7 @@ import { availableParallelism } from "node:os";
 import { parseArgs } from "node:util";
 import {
   BALANCER_PROFILE,
+  CACHE_COMPARISON_PROFILE,
   CACHE_PROFILE,
   DAMAGE_PROFILE,
   describeFaults,
@@ -21,6 +22,7 @@ const PROFILES = [
   ...Object.keys(profiles),
   BALANCER_PROFILE,
   CACHE_PROFILE,
+  CACHE_COMPARISON_PROFILE,
   DAMAGE_PROFILE,
   MIRROR_PROFILE,
   QUEUE_PROFILE,

@@ -1,5 +1,6 @@
 export { BALANCER_PROFILE } from "./balancer/balancer-plan";
 export type { BalancerInvariant } from "./balancer/move-checks";
+export { CACHE_COMPARISON_PROFILE } from "./cache-comparison/comparison-plan";
 export { CACHE_PROFILE } from "./cache/cache-plan";
 export type { CacheInvariant } from "./cache/model";
 export { ClientCluster } from "./client-cluster";

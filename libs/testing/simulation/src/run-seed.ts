@@ -6,6 +6,8 @@ import { BALANCER_PROFILE, drawBalancerPlan } from "./balancer/balancer-plan";
 import { BalancerScenario } from "./balancer/balancer-scenario";
 import { CACHE_PROFILE, describeCacheEvent, drawCachePlan } from "./cache/cache-plan";
 import { runCache, savedBytesOf } from "./cache/run-cache";
+import { CACHE_COMPARISON_PROFILE, describeReader, drawComparisonPlan } from "./cache-comparison/comparison-plan";
+import { runComparison } from "./cache-comparison/run-comparison";
 import { nameOf } from "./clients/client";
 import type { Consumer } from "./clients/consumer";
 import { KafkaProducer } from "./clients/kafka-producer";
@@ -85,9 +87,12 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
       return { ...result, seed, violations, steps: time.steps, virtualMs: time.nowMs, ackedMs: [], chaosFromMs: 0 };
     }
     const runWorld =
-      { [QUEUE_PROFILE]: runQueue, [DAMAGE_PROFILE]: runDamage, [CACHE_PROFILE]: runWithCache }[
-        options.profile ?? ""
-      ] ?? runCluster;
+      {
+        [QUEUE_PROFILE]: runQueue,
+        [DAMAGE_PROFILE]: runDamage,
+        [CACHE_PROFILE]: runWithCache,
+        [CACHE_COMPARISON_PROFILE]: runWithAndWithoutCache,
+      }[options.profile ?? ""] ?? runCluster;
     const { world, ...counts } = await runWorld(seed, time, options);
     world.violations.push(...escapes());
     return {
@@ -111,6 +116,7 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
 /** The faults of a seed, as `RunOptions.only` numbers them. */
 export function describeFaults(seed: number, profile: string): string[] {
   if (profile === CACHE_PROFILE) return drawCachePlan(seed).events.map(describeCacheEvent);
+  if (profile === CACHE_COMPARISON_PROFILE) return drawComparisonPlan(seed).readers.map(describeReader);
   if (profile === DAMAGE_PROFILE) return drawDamagePlan(seed).incidents.map(describeIncident);
   if (profile === RECOVERY_PROFILE) return drawEvents(seed).map(describeEvent);
   if (profile === VOLUMES_PROFILE) return drawVolumesPlan(seed).outages.map(describeOutage);
@@ -151,6 +157,14 @@ async function runWithCache(seed: number, time: VirtualTime, options: RunOptions
   const counts = await runCache(world, { ...plan, events });
   const shared = savedBytesOf(world) > 0 ? [{ kind: "shared-batches" }] : [];
   return { world, faults: [...events, ...shared], ackedMs: [], ...counts };
+}
+
+async function runWithAndWithoutCache(seed: number, time: VirtualTime, options: RunOptions): Promise<Ended> {
+  const plan = drawComparisonPlan(seed);
+  const readers = chosen(plan.readers, options);
+  const ended = await runComparison({ ...plan, readers }, time, { keepLines: options.verbose === true });
+  const shared = savedBytesOf(ended.world) > 0 ? [{ kind: "shared-batches" }] : [];
+  return { ...ended, faults: [...readers, ...shared], ackedMs: [] };
 }
 
 /** What happens to the cluster while the clients run. */

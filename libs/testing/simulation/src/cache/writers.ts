@@ -11,6 +11,13 @@ const LARGE_BYTES = 270_000;
 type Broker = ReturnType<Client["peers"]["broker"]>;
 type Place = { topicId: string; partition: number };
 
+export function appendTo(client: Client, broker: Broker, place: Place, batch: Uint8Array) {
+  const request = { acks: -1, timeoutMs: TIMEOUT_MS, transactionalId: "", produceVersion: 9, internal: false };
+  const unfenced = { leaderEpoch: -1, ownerEpoch: -1, claimOffset: -1 };
+  const partitions = [{ ...place, ...unfenced, records: new Uint8Array(batch) }];
+  return broker.append({ ...request, partitions }, client.call(2 * TIMEOUT_MS));
+}
+
 /** Writes to the leaders directly, so that no append tells a broker which fetches a gateway has received. Each value is unique. */
 export class Writers {
   isPaused = false;
@@ -70,12 +77,7 @@ export class Writers {
   }
 
   async #append(topic: Topic, batch: Uint8Array): Promise<void> {
-    const request = { acks: -1, timeoutMs: TIMEOUT_MS, transactionalId: "", produceVersion: 9, internal: false };
-    const unfenced = { leaderEpoch: -1, ownerEpoch: -1, claimOffset: -1 };
-    await this.toLeader(topic, (broker, place) => {
-      const partitions = [{ ...place, ...unfenced, records: new Uint8Array(batch) }];
-      return broker.append({ ...request, partitions }, this.client.call(2 * TIMEOUT_MS));
-    });
+    await this.toLeader(topic, (broker, place) => appendTo(this.client, broker, place, batch));
     this.acked++;
   }
 

@@ -1,4 +1,5 @@
 import { Reader, readResponseHeader, Writer, writeRequestHeader } from "@moldau/protocol";
+import type { KafkaPeer } from "../network/kafka-connection";
 import type { KafkaPorts, KafkaSocket } from "../network/kafka-ports";
 import type { Client } from "./client";
 
@@ -24,6 +25,7 @@ export class KafkaChannel {
     private readonly client: Client,
     private readonly ports: KafkaPorts,
     private readonly port: number,
+    private readonly options: Pick<KafkaPeer, "readMs"> & { requestTimeoutMs?: number } = {},
   ) {}
 
   get inFlight(): number {
@@ -40,7 +42,7 @@ export class KafkaChannel {
     writeRequestHeader(writer, { apiKey, apiVersion: version, correlationId, clientId: this.client.name });
     api.write(writer, request, version);
     socket.request(Uint8Array.from(writer.toBytes()));
-    const timer = setTimeout(() => this.#close(socket), REQUEST_TIMEOUT_MS);
+    const timer = setTimeout(() => this.#close(socket), this.options.requestTimeoutMs ?? REQUEST_TIMEOUT_MS);
     return new Promise((resolve) =>
       this.#pending.push((frame) => {
         clearTimeout(timer);
@@ -60,6 +62,7 @@ export class KafkaChannel {
   #connect(): KafkaSocket | undefined {
     const socket: KafkaSocket | undefined = this.ports.connect(this.port, {
       process: this.client.process,
+      readMs: this.options.readMs,
       onResponse: (frame) => {
         if (this.#socket === socket) this.#pending.shift()!(frame);
       },

@@ -1,3 +1,4 @@
+import { Lent } from "@moldau/base";
 import type { Connection, EndedBy, KafkaServerOptions } from "@moldau/net";
 import { chunksOf } from "@moldau/protocol";
 import type { SimulatedProcess } from "../node/process";
@@ -6,6 +7,8 @@ import type { Network } from "./network";
 /** The client's side of a connection. Its functions run in the client's process. */
 export interface KafkaPeer {
   readonly process: SimulatedProcess;
+  /** How long it takes to read a response. The gateway holds the response's memory meanwhile. Default: no time. */
+  readonly readMs?: ((sizeBytes: number) => number) | undefined;
   onResponse(frame: Uint8Array): void;
   onClose(): void;
 }
@@ -17,6 +20,8 @@ export interface AcceptingPort<D> {
   readonly label: string;
   readonly options: KafkaServerOptions<D>;
   readonly connections: Set<Connection<D>>;
+  /** The responses that the clients of all its server's ports have not read yet. */
+  readonly unread: { sizeBytes: number };
 }
 
 interface Exchange {
@@ -24,7 +29,7 @@ interface Exchange {
   readonly pipeline: number | undefined;
   isStarted: boolean;
   isFrameFree: boolean;
-  readonly lent: (() => void)[];
+  readonly lent: Lent;
   /** Undefined while the handler runs; null for a request without a response. */
   response: Uint8Array | null | undefined;
 }
@@ -89,7 +94,8 @@ export class KafkaConnection<D> implements Connection<D> {
       if (this.closed) return;
       this.bytesIn += frame.length;
       const pipeline = this.server.options.pipeline?.(frame);
-      this.#exchanges.push({ frame, pipeline, isStarted: false, isFrameFree: false, lent: [], response: undefined });
+      const lent = new Lent();
+      this.#exchanges.push({ frame, pipeline, isStarted: false, isFrameFree: false, lent, response: undefined });
       this.#advance();
     });
   }
@@ -103,6 +109,7 @@ export class KafkaConnection<D> implements Connection<D> {
     if (this.closed) return;
     this.#aborting.abort();
     this.#forget();
+    for (const { lent, response } of this.#exchanges) if (response !== undefined) lent.giveBack();
     if (this.server.connections.delete(this)) this.server.options.closed?.(this, reason, endedBy);
     this.network.send(this.server.process, this.client.process, () => this.client.onClose());
   }
@@ -122,8 +129,8 @@ export class KafkaConnection<D> implements Connection<D> {
 
   #advance(): void {
     const exchanges = this.#exchanges;
+    while (!this.closed && exchanges[0]?.response !== undefined) this.#respond(exchanges.shift()!);
     if (this.closed) return;
-    while (exchanges[0]?.response !== undefined) this.#respond(exchanges.shift()!);
     if (this.#leaving !== undefined && this.isNeeded?.() !== true) {
       if (exchanges[0]?.isStarted !== true) this.close(this.#leaving.reason, this.#leaving.endedBy);
       return;
@@ -138,24 +145,38 @@ export class KafkaConnection<D> implements Connection<D> {
     exchange.isStarted = true;
     const memory = {
       frameIsFree: () => void (exchange.isFrameFree = true),
-      lend: (giveBack: () => void) => void exchange.lent.push(giveBack),
+      lend: (giveBack: () => void) => exchange.lent.lend(giveBack),
       acceptsFileRanges: false,
     };
     this.server.options.handle(exchange.frame, this, memory).then(
       (pieces) => {
         exchange.response = pieces && Buffer.concat(chunksOf(pieces));
+        if (this.closed) exchange.lent.giveBack();
         this.#advance();
       },
-      (error: unknown) => this.close(String(error), "refused_request"),
+      (error: unknown) => {
+        exchange.lent.giveBack();
+        this.close(String(error), "refused_request");
+      },
     );
   }
 
   #respond({ frame, isFrameFree, lent, response }: Exchange): void {
     // A real server reuses this memory, so code that still reads it must find other bytes.
     if (isFrameFree) frame.fill(0xee);
-    for (const giveBack of lent) giveBack();
-    if (!response) return;
+    if (!response) return lent.giveBack();
     this.bytesOut += response.length;
-    this.network.send(this.server.process, this.client.process, () => this.client.onResponse(response));
+    const send = () => {
+      lent.giveBack();
+      if (!this.closed)
+        this.network.send(this.server.process, this.client.process, () => this.client.onResponse(response));
+    };
+    if (this.client.readMs === undefined) return send();
+    const { unread, options, process } = this.server;
+    unread.sizeBytes += response.length;
+    lent.lend(() => void (unread.sizeBytes -= response.length));
+    this.network.time.after(this.client.readMs(response.length), send, process.owner);
+    // A real server stops reading requests at this point, and then closes its slowest connections.
+    if (unread.sizeBytes > (options.limits?.maxQueuedBytes ?? Infinity)) this.close("no memory is left", "memory");
   }
 }

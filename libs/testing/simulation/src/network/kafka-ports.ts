@@ -23,6 +23,7 @@ export class KafkaPorts {
   serverOf<D>(process: SimulatedProcess, options: KafkaServerOptions<D>): KafkaServer<D> {
     const connections = new Set<Connection<D>>();
     const ports = new Set<number>();
+    const unread = { sizeBytes: 0 };
     const unlisten = async (port: number, graceMs = 1_000): Promise<void> => {
       if (ports.delete(port)) this.#open.delete(port);
       const remaining = () => [...connections].filter(({ localPort }) => localPort === port);
@@ -33,7 +34,7 @@ export class KafkaPorts {
     return {
       listen: ({ port, label = "" }) => {
         ports.add(port);
-        this.#open.set(port, { process, port, label, options, connections } as AcceptingPort<unknown>);
+        this.#open.set(port, { process, port, label, options, connections, unread } as AcceptingPort<unknown>);
         return Promise.resolve(port);
       },
       unlisten,
