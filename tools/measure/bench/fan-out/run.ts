@@ -17,14 +17,14 @@ import { compared, type Series } from "../trials";
 import { type Load, Readers } from "./readers";
 
 const usage = `Measures 1, 8 and 32 consumer groups on three brokers with TLS, SCRAM and ACLs, through one gateway. The references are
-Apache Kafka and an earlier Moldau. One producer writes 2,000 records a second to 6 partitions with three replicas. Takes
-about 25 minutes.
+Moldau with its cache disabled, and Apache Kafka. One producer writes 2,000 records a second to 6 partitions with three
+replicas. Takes about 25 minutes.
 
   --quick            one short round, and a short warm-up: about 4 minutes
   --parts LIST       default: java,librdkafka
-  --systems LIST     default: moldau,before,kafka
+  --systems LIST     of moldau, uncached, kafka and before (default: the first three)
   --against COMMIT | DIRECTORY
-                     the Moldau before, for the latency (default: the last release)
+                     the Moldau of \`before\`, for the latency (default: the last release)
   --groups LIST      default 8,32; one group is always measured
   --rates LIST       MB/s, default 2,20
   --apart-seconds N  in a further run at the last rate, 8 groups start in three waves this far apart (default 3; 0 omits it)
@@ -41,7 +41,7 @@ const { values } = parseArgs({
   options: {
     quick: { type: "boolean" },
     parts: { type: "string", default: "java,librdkafka" },
-    systems: { type: "string", default: "moldau,before,kafka" },
+    systems: { type: "string", default: "moldau,uncached,kafka" },
     against: { type: "string", default: LAST_RELEASE },
     groups: { type: "string", default: "8,32" },
     rates: { type: "string", default: "2,20" },
@@ -55,7 +55,7 @@ const { values } = parseArgs({
   },
 });
 
-const SYSTEMS = ["moldau", "before", "kafka"] as const;
+const SYSTEMS = ["moldau", "uncached", "before", "kafka"] as const;
 type SystemName = (typeof SYSTEMS)[number];
 const WARM_UP_GROUPS = 8;
 /** The waves of the groups that start late; one group reads from the start. */
@@ -86,7 +86,7 @@ async function warmDeployment(name: SystemName, readers: Readers): Promise<Deplo
   const deployment =
     name === "kafka"
       ? kafkaDeployment(place)
-      : moldauDeployment({ name, place, hasGateways: true, gateways: 1, ...own });
+      : moldauDeployment({ name, place, hasGateways: true, gateways: 1, hasCache: name !== "uncached", ...own });
   say(`starting ${name}`);
   await startDeployment(deployment);
   started.set(name, deployment);
@@ -142,13 +142,17 @@ function rowsOf(library: Library, results: ReadonlyMap<SystemName, Map<string, S
   const points = groupCounts.flatMap((groups) => rates.map((rate) => ({ title: titleOf(groups, rate), rate })));
   if (apartSeconds > 0) points.push({ title: lateTitle, rate: rates.at(-1)! });
   return points.flatMap(({ title, rate }) => {
-    const [ours, before, kafka] = SYSTEMS.map((name) => results.get(name)?.get(title));
+    const [ours, uncached, before, kafka] = SYSTEMS.map((name) => results.get(name)?.get(title));
     const one = results.get("moldau")?.get(titleOf(1, rate));
     const row = (heading: string, figure: string, theirs: Series | undefined, goal: string) =>
       ours && theirs ? [compared(`${library}, ${title}: ${heading}`, figure, { ours, theirs }, goal)] : [];
     return [
       ...row("the brokers' MB sent per MB, to one group", "sentMb", one, "1.2"),
       ...row("the brokers' CPU ms per MB, to one group", "brokerMs", one, "1.2"),
+      ...row("the brokers' MB sent per MB, to a disabled cache", "sentMb", uncached, "1"),
+      ...row("the brokers' CPU ms per MB, to a disabled cache", "brokerMs", uncached, "1"),
+      ...row("all processes' CPU ms per MB, to a disabled cache", "cpuMs", uncached, "1"),
+      ...row("end-to-end p99 in ms, to a disabled cache", "p99Ms", uncached, "1"),
       ...row("the brokers' CPU ms per MB, to Kafka", "brokerMs", kafka, "0.25"),
       ...row("all processes' CPU ms per MB, to Kafka", "cpuMs", kafka, "0.8"),
       ...row(`end-to-end p99 in ms, to ${values.against}`, "p99Ms", before, "1"),

@@ -32,6 +32,8 @@ export interface MoldauOptions {
   /** With `hasGateways`; 2 by default. */
   gateways?: number;
   hasTenant?: boolean | undefined;
+  /** Whether the gateways have their cache; true by default. */
+  hasCache?: boolean;
   program?: string | undefined;
   profiles?: string | undefined;
 }
@@ -42,11 +44,13 @@ export function moldauDeployment({
   hasGateways,
   gateways = 2,
   hasTenant,
+  hasCache = true,
   program,
   profiles,
 }: MoldauOptions): Deployment {
   const args = ["--secure", "--split", "--no-registry", "--no-rest", "--no-sql", "--no-connect", "--advertise"];
   args.push(...(hasGateways ? ["ports", "--gateways", String(gateways)] : ["self"]));
+  if (!hasCache) args.push("-o", "moldau.gateway.subscriptions.enable=false");
   const address = `127.0.0.1:${place.port}`;
   const ca = join(place.dir, "security/ca.crt");
   return {
