@@ -350,7 +350,8 @@ describe("fetch", () => {
     };
     const send = startGateway({ read }, undefined, memory);
     await send(ApiKey.Fetch, 13, fetchOf({ sessionId: 0, sessionEpoch: 0, partitions: [0, 1] }));
-    expect(lent).toEqual([giveBack, giveBack]);
+    // The last is the response's share of the gateway's memory.
+    expect(lent).toEqual([giveBack, giveBack, expect.any(Function)]);
   });
 
   it("refuses a client that claims to be a replica, and returns no log offsets beside an error", async () => {

@@ -48,7 +48,9 @@ describe("the real roles keep their guarantees in virtual time, and a seed deter
 
   it("a gateway's cache gives only responses that the leader could have given", () => expectKept(1, "cache"));
 
-  it("no consumer is worse off with the cache than without", () => expectKept(1, "cache-comparison"));
+  it.each([7, 8])("no consumer is worse off with the cache than without (seed %i)", async (seed) => {
+    await expectKept(seed, "cache-comparison");
+  });
 
   it("the procedures of recovery keep all acknowledged records", async () => {
     for (let seed = 1; seed <= 3 * SEEDS_PER_PROFILE; seed++) await expectKept(seed, "recovery");
