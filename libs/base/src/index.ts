@@ -11,6 +11,7 @@ export * from "./fields";
 export * from "./client-file";
 export * from "./compare-text";
 export * from "./removed-variable";
+export * from "./replication-defaults";
 export * from "./config-providers";
 export * from "./file-range";
 export * from "./lent";

@@ -22,6 +22,7 @@
 //   npm run bench -- tracing …        workloads/tracing.ts: CPU time that tracing adds to a request
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 //   npm run bench -- tenants …        workloads/tenants.ts: a tenant beside one at its limits, and a gateway with 1,000 tenants
+//   npm run bench -- sync …           sync/run.ts: the cost of syncing a single replica, beside Apache Kafka with flush.messages=1
 //   npm run bench -- power-loss …     power-loss/run.ts: how long librdkafka waits for a gateway or a Kafka broker that stops responding
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 //   npm run bench -- test-cluster …   workloads/test-cluster.ts: the start of moldau test-cluster with these flags, a reset, a new group
@@ -63,6 +64,7 @@ const others = {
   tracing: "workloads/tracing.ts",
   logins: "workloads/logins.ts",
   tenants: "workloads/tenants.ts",
+  sync: "sync/run.ts",
   "power-loss": "power-loss/run.ts",
   testkit: "workloads/testkit-reset.ts",
   "test-cluster": "workloads/test-cluster.ts",

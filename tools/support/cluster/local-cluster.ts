@@ -37,10 +37,12 @@ export async function startLocalCluster(options: LocalClusterOptions = {}): Prom
   const { args = [], config = {}, port = 0, adminPort = 0 } = options;
   const launch = options.launch ?? ((all) => Program.node([launcher, ...all]));
   const data = options.data ?? mkdtempSync(join(tmpdir(), "moldau-cluster-"));
+  // No test here loses power, so a sync would only cost time.
+  const unsynced = args.some((arg) => arg.startsWith("moldau.durability=")) ? {} : { "moldau.durability": "buffer" };
   const launchedMs = performance.now();
   const program = launch([
     ...["up", "--data", data, "--port", `${port}`, "--admin-port", `${adminPort}`],
-    ...Object.entries(config).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
+    ...Object.entries({ ...unsynced, ...config }).flatMap(([key, value]) => ["-o", `${key}=${value}`]),
     ...args,
   ]);
   const stop = async (signal?: NodeJS.Signals): Promise<number | null> => {

@@ -29,7 +29,7 @@ export async function faultRun(run: Run): Promise<number> {
   const { options, cluster, directory, say } = run;
   const random = new SeededRandom(options.seed + 1);
   // Short segments, so that faults coincide with segment rolls and deletions.
-  await startCluster(run, topics, { "segment.ms": "20000" });
+  await startCluster(run, topics, options.durability === "default" ? {} : { "segment.ms": "20000" });
   if (options.share) await createShareGroup(run);
   const fleet = new ClientFleet({
     directory,
@@ -65,7 +65,7 @@ export async function faultRun(run: Run): Promise<number> {
     durability: options.durability,
   });
   say(
-    `seed ${options.seed}: ${slots.length} slots with faults of ${run.classes.join(", ")}, durability ${options.durability}`,
+    `seed ${options.seed}: ${slots.length} slots with faults of ${run.classes.join(", ")}, durability ${options.durability}, ${options.brokers} brokers`,
   );
 
   const applied = new Map<FaultClass, number>();

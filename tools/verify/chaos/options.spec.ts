@@ -4,7 +4,20 @@ import { faultClasses, parseOptions, UsageError } from "./options";
 const parse = (...args: string[]) => parseOptions(args, 1_700_000_000_000);
 
 it("mixes every class by default", () => {
-  expect(parse()).toMatchObject({ minutes: 5, faults: faultClasses, durability: "os", rate: 100, failover: undefined });
+  expect(parse("--seed", "1")).toMatchObject({
+    minutes: 5,
+    faults: faultClasses,
+    durability: "os",
+    rate: 100,
+    failover: undefined,
+  });
+});
+
+it("sets nothing with even seeds, on one, two, three and five brokers", () => {
+  const runs = ["0", "2", "4", "6"].map((seed) => parse("--seed", seed));
+  expect(runs).toMatchObject([1, 2, 3, 5].map((brokers) => ({ durability: "default", brokers })));
+  expect(parse("--seed", "0", "--faults", "damage")).toMatchObject({ durability: "default", brokers: 3 });
+  expect(parse("--seed", "0", "--upgrade")).toMatchObject({ durability: "os", brokers: 3 });
 });
 
 it("takes one class alone, and a seed", () => {

@@ -22,6 +22,12 @@ const hostile = "hostile";
 /** These stop all brokers and work on their files. They need no network of their own, and share a slot with no other fault. */
 export const outageClasses: readonly FaultClass[] = ["damage", "missing-volumes", "blackout"];
 export type FaultClass = (typeof faultClasses)[number];
+/** These rely on a replica of each partition on each of three brokers. */
+const ofThreeBrokers: readonly FaultClass[] = [...outageClasses, "membership"];
+const brokerCounts = [1, 2, 3, 5];
+
+/** `default` sets no key of the nodes or topics at all. `os` and `fsync` set three replicas, and moldau.durability. */
+export type Durability = "default" | "os" | "fsync";
 
 export interface ChaosOptions {
   /** How long faults are injected; healing and final reads take additional time. */
@@ -33,7 +39,8 @@ export interface ChaosOptions {
   transactions: boolean;
   /** A share group also works through the topics of a run with faults. */
   share: boolean;
-  durability: "fsync" | "os";
+  durability: Durability;
+  brokers: number;
   /** Directory for history, logs and data; undefined: a temporary one, which is kept only after a violation. */
   keep: string | undefined;
   mutant: string | undefined;
@@ -84,7 +91,10 @@ clients in other processes use it, and checks the recorded history of these clie
   --txn                also run transactional producers and read_committed consumers (librdkafka); an upgrade does
                        unless --no-txn
   --share              also run a share group, whose jobs succeed, fail and become dead letters
-  --durability MODE    os (default; one storage node at a time loses power) or fsync (several or all may lose it at once)
+  --durability MODE    default (no setting at all; for even seeds), os (no syncs; for odd seeds), in which one storage node at a
+                       time loses power, or fsync (several or all may lose it at once)
+  --brokers N          with --durability default (default: 1, 2, 3 or 5, from the seed); ${ofThreeBrokers.join(", ")}
+                       need 3
   --failover N         instead of faults: kill -9 a partition's leader N times; measure the time to the next acknowledged write
   --stops N            instead of faults: stop each process cleanly N times; measure the slowest send, poll and commit
   --upgrade            instead of faults: start the cluster from the last release, replace process after process by this
@@ -136,15 +146,28 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosOptio
   if (values.share && (otherRuns.some(Boolean) || values.faults === hostile)) {
     throw new UsageError("--share needs a run with scheduled faults");
   }
+  const seed = values.seed === undefined ? Math.floor(nowMs / 1000) % 1_000_000 : whole("--seed", values.seed, 0);
+  const isScheduled = !otherRuns.some(Boolean) && values.faults !== hostile;
+  const ofSeed = isScheduled && seed % 2 === 0 ? "default" : "os";
+  const durability = oneOf("--durability", values.durability ?? ofSeed, ["default", "os", "fsync"] as const);
+  const named = values.faults === undefined || values.faults === hostile ? [] : parseFaults(values.faults);
+  const needsThree = !isScheduled || durability !== "default" || named.some((name) => ofThreeBrokers.includes(name));
+  const drawn = needsThree ? 3 : brokerCounts[Math.floor(seed / 2) % brokerCounts.length]!;
+  const brokers = values.brokers === undefined ? drawn : whole("--brokers", values.brokers, 1);
+  if (needsThree && brokers !== 3)
+    throw new UsageError(`--brokers ${brokers} needs --durability default, and none of ${ofThreeBrokers.join(", ")}`);
   return {
     minutes: positive("--minutes", values.minutes),
-    ...(values.faults === hostile
-      ? { faults: [], hostile: true }
-      : { faults: parseFaults(values.faults), hostile: false }),
-    seed: values.seed === undefined ? Math.floor(nowMs / 1000) % 1_000_000 : whole("--seed", values.seed, 0),
+    faults:
+      values.faults === undefined
+        ? faultClasses.filter((name) => brokers === 3 || !ofThreeBrokers.includes(name))
+        : named,
+    hostile: values.faults === hostile,
+    seed,
     transactions: values.txn ?? values.upgrade,
     share: values.share,
-    durability: oneOf("--durability", values.durability, ["os", "fsync"] as const),
+    durability,
+    brokers,
     keep: values.keep,
     mutant: values.mutant,
     rate: positive("--rate", values.rate),
@@ -174,12 +197,13 @@ function parse(args: readonly string[]) {
       args: [...args],
       options: {
         minutes: { type: "string", default: "5" },
-        faults: { type: "string", default: faultClasses.join(",") },
+        faults: { type: "string" },
         seed: { type: "string" },
         rate: { type: "string", default: "100" },
         share: { type: "boolean", default: false },
         txn: { type: "boolean" },
-        durability: { type: "string", default: "os" },
+        durability: { type: "string" },
+        brokers: { type: "string" },
         failover: { type: "string" },
         stops: { type: "string" },
         upgrade: { type: "boolean", default: false },

@@ -70,6 +70,9 @@ const config = {
   "share.coordinator.state.topic.num.partitions": "2",
   "share.coordinator.state.topic.replication.factor": "1",
   "share.coordinator.state.topic.min.isr": "1",
+  // Kafka's defaults. Moldau derives these from the number of brokers unless they are set.
+  "default.replication.factor": "1",
+  "min.insync.replicas": "1",
   // Kafka's defaults. Moldau applies these bounds only if they are set.
   "group.share.max.record.lock.duration.ms": "60000",
   "group.share.max.delivery.count.limit": "10",

@@ -4,6 +4,7 @@ import { cacheMutants } from "./catalog/cache";
 import { controllerMutants } from "./catalog/controllers";
 import { coordinatorMutants } from "./catalog/coordinators";
 import { damageMutants } from "./catalog/damage";
+import { defaultsMutants } from "./catalog/defaults";
 import { gatewayMutants } from "./catalog/gateways";
 import { groupMutants } from "./catalog/groups";
 import { mirrorMutants } from "./catalog/mirrors";
@@ -36,6 +37,7 @@ export const mutants: readonly Mutant[] = [
   ...recoveryMutants,
   ...balancerMutants,
   ...damageMutants,
+  ...defaultsMutants,
   ...mirrorMutants,
 ];
 

@@ -39,6 +39,7 @@ export interface Mutant extends Edit {
     | MirrorInvariant
     | RecoveryInvariant
     | QueueInvariant
+    | "too-few-replicas"
     | "sequence-refused"
     | "position-out-of-range"
     | "wrong-result"

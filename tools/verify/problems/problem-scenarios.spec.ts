@@ -21,7 +21,7 @@ beforeAll(async () => {
   cluster = await startCluster({
     brokers: 3,
     offsetsTopic: false,
-    config: { "moldau.state.topic.replication.factor": "2", "transaction.partition.verification.enable": "false" },
+    config: { "transaction.partition.verification.enable": "false" },
   });
   admin = createAdmin(cluster.client);
 });
@@ -49,7 +49,7 @@ async function doctor(bootstrap = cluster.bootstrap) {
   return (JSON.parse(stdout) as Diagnosis[]).map(({ id, message, fix }) => ({ id, message: `${message} -> ${fix}` }));
 }
 
-it("gives state topics their own default, and names those that lack replicas in one line", async () => {
+it("names the state topics that lack replicas in one line", async () => {
   const stateTopics = ["app-a-changelog", "app-b-changelog", "app-c-changelog"];
   await admin.createTopic({ name: "input", replicationFactor: 2 });
   await admin.createTopic({ name: stateTopics[0]! });
@@ -79,7 +79,7 @@ it("ends the doctor's findings about a topic", async () => {
   const { bootstrap, stop } = await startUp("--racks", "a,b,c");
   const [run, observe] = [(command: string) => moldau(command, bootstrap), () => doctor(bootstrap)];
   try {
-    await run("moldau topic create single --config min.insync.replicas=3");
+    await run("moldau topic create single --replication-factor 1 --config min.insync.replicas=3");
     await remedied("single-replica", observe, (message) => run(message.split("-> ")[1]!.replace("NAME…", "single")));
     await remedied("min-isr-too-high", observe, () => run("moldau config set topic single min.insync.replicas=2"));
   } finally {

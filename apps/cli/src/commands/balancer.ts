@@ -9,7 +9,7 @@ import { bytes } from "../terminal/progress";
 
 const MODES: Record<BalancerMode, string> = {
   off: "moves replicas only to decommission a broker",
-  advise: "proposes moves, and starts them only to decommission a broker",
+  advise: "proposes moves, and starts them only to decommission a broker or to add missing replicas",
   repair: "replaces lost replicas, spreads replicas over racks and machines, and relieves full disks",
   full: "repairs, and evens out replicas and traffic",
 };

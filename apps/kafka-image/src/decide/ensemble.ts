@@ -53,8 +53,6 @@ export interface Membership {
   readonly clusterId: string;
   /** The addresses of the members that were heard. */
   readonly others: readonly string[];
-  /** The number of brokers that are known, including this one. */
-  readonly brokers: number;
 }
 
 export type Step = Membership | { readonly kind: "wait" } | { readonly kind: "reject"; readonly reason: string };
@@ -111,7 +109,7 @@ export function nextStep(self: Candidate, { peers, zooKeeper }: Heard, waitedMs:
 
   const others = members.map(({ address }) => address);
   const decideAfter = (ms: number, kind: Membership["kind"]): Step =>
-    waitedMs < ms ? { kind: "wait" } : { kind, nodeId, clusterId, others, brokers: peers.length + 1 };
+    waitedMs < ms ? { kind: "wait" } : { kind, nodeId, clusterId, others };
   const listenMs = self.expectsOthers || peers.length > 0 ? THOROUGH_MS : BRIEF_MS;
   if (self.hasMetadata) return decideAfter(members.length > 0 ? BRIEF_MS : listenMs, "resume");
   // Brokers without an id must hear each other before they choose one.

@@ -32,7 +32,6 @@ test("without variables, a node is a whole cluster whose controller listens on l
     listeners: "PLAINTEXT://:9092,CONTROLLER://127.0.0.1:9093",
     "advertised.listeners": "PLAINTEXT://localhost:9092",
     "controller.quorum.voters": "1@127.0.0.1:9093",
-    "offsets.topic.replication.factor": "1",
   });
   expect(settingsOf({ KAFKA_LISTENERS: "PLAINTEXT://:9093" }).listeners).toContain("CONTROLLER://127.0.0.1:9094");
 });
@@ -52,14 +51,6 @@ test("a controller listener is taken as PLAINTEXT only if no other listener is s
     );
   expect(mapOf("PLAINTEXT")).toContain("CONTROLLER:PLAINTEXT");
   expect(mapOf("SASL_PLAINTEXT")).toBeUndefined();
-});
-
-test("only Bitnami's image gives the internal topics one replica", () => {
-  expect(settingsOf(combined)["offsets.topic.replication.factor"]).toBeUndefined();
-  expect(settingsOf({ ...combined, KAFKA_CFG_NUM_PARTITIONS: "2" })).toMatchObject({
-    "offsets.topic.replication.factor": "1",
-    "transaction.state.log.min.isr": "1",
-  });
 });
 
 test.each([{ KAFKA_BROKER_ID: "2" }, { KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: "3" }])(

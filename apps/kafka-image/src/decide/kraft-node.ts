@@ -4,8 +4,8 @@
 import { splitAddress } from "@moldau/base";
 import { splitList } from "@moldau/config";
 import { isFirstId } from "./ensemble";
-import { type Given, hasVariable, isForBitnami, nodeIdOf, Rejection, type Settings } from "./given";
-import { asksForReplicas, internalTopicSettings } from "./internal-topics";
+import { type Given, hasVariable, nodeIdOf, Rejection, type Settings } from "./given";
+import { asksForReplicas } from "./internal-topics";
 import {
   brokerListeners,
   isLoopback,
@@ -37,10 +37,10 @@ export function modeOf(given: Given): "KRaft" | "ZooKeeper" | "Moldau" {
   return settings.has("zookeeper.connect") && !hasKRaft ? "ZooKeeper" : "KRaft";
 }
 
-/** Returns the settings to add to the user's: the roles, the node id, the quorum, the listeners and the internal topics' replication. */
+/** Returns the settings to add to the user's: the roles, the node id, the quorum and the listeners. */
 export function kraftSettings(given: Given): Settings {
-  const { env, settings } = given;
-  const { nodeId, roles, voter, voterCount } = identityOf(given);
+  const { settings } = given;
+  const { nodeId, roles, voter } = identityOf(given);
   // A user who has not set the roles relies on the sample file, which describes a single node.
   const needsSampleDefaults = !settings.has("process.roles");
   const suggestsSeveralBrokers = asksForReplicas(given) || !isFirstId(nodeId);
@@ -52,11 +52,6 @@ export function kraftSettings(given: Given): Settings {
   if (!settings.has("moldau.node.id.base")) result.set("node.id", String(nodeId));
 
   for (const [key, value] of networkSettings(given, { nodeId, roles, voter })) result.set(key, value);
-
-  if (roles.includes("broker") && (needsSampleDefaults || isForBitnami(env))) {
-    const brokers = needsSampleDefaults ? Math.max(1, voterCount) : 1;
-    for (const [key, value] of internalTopicSettings(given, brokers)) result.set(key, value);
-  }
   return result;
 }
 
@@ -69,12 +64,12 @@ interface Identity {
 }
 
 /** By default, a node has the id of the only voter, or else 1. It is also a controller, unless the voters are other nodes. */
-function identityOf(given: Given): Identity & { voterCount: number } {
+function identityOf(given: Given): Identity {
   const voters = votersOf(given);
   const nodeId = nodeIdOf(given) ?? (voters.length === 1 ? voters[0]!.id : 1);
   const voter = voters.find(({ id }) => id === nodeId);
   const defaultRoles = voter || voters.length === 0 ? "broker,controller" : "broker";
-  return { nodeId, roles: given.settings.get("process.roles") ?? defaultRoles, voter, voterCount: voters.length };
+  return { nodeId, roles: given.settings.get("process.roles") ?? defaultRoles, voter };
 }
 
 /** Returns the settings of the listeners. A controller gets a listener if it has none, and is the only voter if none are named. */

@@ -3,7 +3,7 @@ import type { Membership } from "./ensemble";
 import type { Environment } from "./given";
 import { expectsOtherBrokers, isReachedById, zooKeeperSettings } from "./zookeeper-node";
 
-const alone: Membership = { kind: "create", nodeId: 1, clusterId: "id", others: [], brokers: 1 };
+const alone: Membership = { kind: "create", nodeId: 1, clusterId: "id", others: [] };
 const brokerOf = (env: Environment) => givenOf({ KAFKA_ZOOKEEPER_CONNECT: "zookeeper:2181", ...env });
 const settingsOf = (env: Environment, membership?: Membership) =>
   Object.fromEntries(zooKeeperSettings(brokerOf(env), membership));
@@ -18,15 +18,13 @@ test("the first broker is the only voter, at its inter-broker listener", () => {
     listeners: "HOST://:9092,INSIDE://:29092,RPC://:29092",
     "advertised.listeners": "HOST://localhost:9092,INSIDE://kafka:29092,RPC://kafka:29092",
     "moldau.controller.initial.voters": "1@kafka:29092",
-    "offsets.topic.replication.factor": "1",
   });
 });
 
 test.each(["join", "resume"] as const)("a broker that is to %s can create no cluster", (kind) => {
-  const settings = settingsOf(confluent, { ...alone, kind, others: ["other:29092"], brokers: 5 });
+  const settings = settingsOf(confluent, { ...alone, kind, others: ["other:29092"] });
   expect(settings["moldau.controller.initial.voters"]).toBeUndefined();
   expect(settings["controller.quorum.bootstrap.servers"]).toContain("other:29092");
-  expect(settings).toMatchObject({ "offsets.topic.replication.factor": "3", "transaction.state.log.min.isr": "2" });
 });
 
 test.each([
@@ -40,7 +38,6 @@ test.each([
 test("listed voters take the place of the search", () => {
   const settings = settingsOf({ ...confluent, KAFKA_CONTROLLER_QUORUM_VOTERS: "1@kafka:29092,2@other:29092" });
   expect(settings["controller.quorum.bootstrap.servers"]).toBeUndefined();
-  expect(settings["offsets.topic.replication.factor"]).toBe("2");
 });
 
 test("the host name and port of Kafka 2 become listeners", () => {

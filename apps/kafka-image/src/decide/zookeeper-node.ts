@@ -3,8 +3,7 @@
 import { formatAddress } from "@moldau/base";
 import type { Membership } from "./ensemble";
 import type { Given, Settings } from "./given";
-import { asksForReplicas, internalTopicSettings } from "./internal-topics";
-import { VOTERS } from "./kraft-node";
+import { asksForReplicas } from "./internal-topics";
 import { brokerListeners, type Listener, listenerSettings } from "./listeners";
 
 /** A host name such as `kafka-2`. A container's default name is hexadecimal, and does not match. */
@@ -57,11 +56,9 @@ export function interBrokerHost(given: Given): string {
 export function zooKeeperSettings(given: Given, membership: Membership | undefined): Settings {
   const { listeners, advertised } = brokerListeners(given);
   const { opened, reached } = interBrokerListener(given);
-  const brokers = membership?.brokers ?? given.settings.get(VOTERS)!.split(",").length;
   return new Map([
     ["process.roles", "controller,broker,coordinator,gateway"],
     ...listenerSettings([...listeners, opened], [...advertised, reached]),
-    ...internalTopicSettings(given, brokers),
     ...(membership ? quorumSettings(membership, interBrokerAddress(given)) : []),
   ]);
 }

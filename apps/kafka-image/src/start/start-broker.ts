@@ -127,12 +127,10 @@ async function replaceZooKeeper({ given: read, metadataDir }: Node): Promise<Set
     address: interBrokerAddress(given),
   };
   const membership = await findCluster(resolved, self, location);
-  const { kind, nodeId, clusterId, brokers } = membership;
+  const { kind, nodeId, clusterId } = membership;
   const verb = { create: "creates", join: "joins", resume: "returns to" }[kind];
   say(`Broker ${nodeId} ${verb} cluster ${clusterId}, with a controller in place of ZooKeeper.`);
   const settings = zooKeeperSettings(given, membership);
-  const replicas = settings.get("offsets.topic.replication.factor");
-  if (replicas) say(`Brokers found: ${brokers}. New internal topics get a replication factor of ${replicas}.`);
   openPortOfEmbeddedZooKeeper(ensemble);
   return settings;
 }

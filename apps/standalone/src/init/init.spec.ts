@@ -86,7 +86,6 @@ it("writes valid and private folders for names and addresses, also on shared hos
   });
   expect(settingsOf("controller-102")).toMatchObject({
     "super.users": "User:admin",
-    "offsets.topic.replication.factor": "2",
   });
   expect(readCertificate(join(folder, "gateway-1")).checkIP("fd00::7")).toBeDefined();
 

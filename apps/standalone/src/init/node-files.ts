@@ -14,26 +14,15 @@ export const METADATA_FOLDER = "metadata";
 
 /** The settings of a new cluster that only its controllers have. */
 export function clusterSettings(nodes: readonly PlannedNode[], clusterId: string): Settings {
-  const replicas = Math.min(3, withRole(nodes, "broker").length);
-  const inSync = String(replicas === 3 ? 2 : 1);
   const voters = withRole(nodes, "controller").map(
     (node) => `${node.nodeId}@${formatAddress(node.host, node.rpcPort)}`,
   );
-  const settings = new Map([
+  return new Map([
     ["moldau.cluster.id", clusterId],
     ["moldau.controller.initial.voters", voters.join()],
     ["controller.quorum.auto.join.enable", "true"],
     ...securedClusterSettings,
-    ["default.replication.factor", String(replicas)],
-    ["min.insync.replicas", inSync],
-    // A rolling restart that follows /readyz then never stops a second replica of a partition.
-    ["moldau.ready.isr.timeout.ms", "3600000"],
   ]);
-  if (replicas === 3) return settings;
-  return settings
-    .set("offsets.topic.replication.factor", String(replicas))
-    .set("transaction.state.log.replication.factor", String(replicas))
-    .set("transaction.state.log.min.isr", inSync);
 }
 
 /** The settings that describe one node. `nodes` are all nodes of its cluster. */

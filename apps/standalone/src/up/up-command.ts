@@ -86,7 +86,6 @@ export async function upCommand(args: readonly string[]): Promise<void> {
   const overrides = new Map([
     ...(secure?.settings ?? []),
     ...scatteredLogs(options),
-    ...replicatedState(options, userConfig.given()),
     ...userConfig.given(),
     ...restoreSettings(options, userConfig),
   ]);
@@ -336,13 +335,4 @@ async function claimDataDirectory(dataDir: string): Promise<() => Promise<void>>
 function nodesIn(dataDir: string): string[] {
   const isDirectory = statSync(dataDir, { throwIfNoEntry: false })?.isDirectory();
   return isDirectory ? readdirSync(dataDir).map((name) => join(dataDir, name)) : [];
-}
-
-/**
- * Returns a default replication factor for state topics. Kafka's default of one replica would leave the state of a query
- * less safe than its replicated input.
- */
-function replicatedState({ brokers }: { brokers: number }, given: ReadonlyMap<string, string>): [string, string][] {
-  if (brokers === 1 || given.has("default.replication.factor")) return [];
-  return [["moldau.state.topic.replication.factor", String(Math.min(3, brokers))]];
 }

@@ -75,21 +75,6 @@ advertised.listeners: {{ join "," $advertised }}
 {{- define "moldau.defaults" -}}
 {{- $ := first . }}
 {{- $role := last . }}
-{{- $replicas := min 3 $.Values.broker.replicas }}
-{{- /* One replica may always be missing, or a roll would stop the producers. */}}
-{{- $inSync := max 1 (sub $replicas 1) }}
-{{- /* A node warns of keys that only other roles read. */}}
-{{- if eq $role "controller" }}
-default.replication.factor: {{ $replicas }}
-{{- end }}
-{{- if has $role (list "controller" "broker") }}
-min.insync.replicas: {{ $inSync }}
-{{- end }}
-{{- if eq $role "gateway" }}
-offsets.topic.replication.factor: {{ $replicas }}
-transaction.state.log.replication.factor: {{ $replicas }}
-transaction.state.log.min.isr: {{ $inSync }}
-{{- end }}
 {{- if $.Values.security.enabled }}
 authorizer.class.name: org.apache.kafka.metadata.authorizer.StandardAuthorizer
 super.users: User:admin

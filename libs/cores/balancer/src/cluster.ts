@@ -30,6 +30,8 @@ export interface PartitionState {
   readonly leader: NodeId;
   /** The log directories, in the order of `replicas`. */
   readonly directories: readonly Uuid[];
+  /** The number of replicas to which the partition grows, if its topic has no explicit replication factor. */
+  readonly replicasWanted?: number;
   /** The replicas whose log directories are offline. */
   readonly failed: readonly NodeId[];
   /** The local size, which a new replica has to copy; undefined if unknown. */

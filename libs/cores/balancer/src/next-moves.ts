@@ -4,6 +4,7 @@ import { obstacle } from "@moldau/problems";
 import type { ClusterState, Plan, PlanSettings } from "./cluster";
 import { usageOf } from "./disks";
 import { evenLoad } from "./goals/even-load";
+import { addReplicas } from "./goals/grow";
 import { meanOf } from "./goals/level";
 import { relieveDisks } from "./goals/relieve-disks";
 import { isLost, replaceReplicas } from "./goals/replace";
@@ -12,7 +13,7 @@ import { type Broker, isRunning, Layout, leaderRateOf } from "./layout";
 import { reviewRunningMoves } from "./running-moves";
 
 /**
- * Plans the next few replica moves of a running cluster. The goals run in order of urgency: drain and repair, spread over
+ * Plans the next few replica moves of a running cluster. The goals run in order of urgency: drain and repair, grow, spread over
  * racks, relieve disks, even out the load. Each adds moves to one `Layout`, a model of the cluster after the moves so far. The
  * moves of the goals that `mode` allows are to be executed, and the later ones are returned as advice. The result is
  * deterministic.
@@ -32,6 +33,7 @@ export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): S
   const result = () => ({ moves: [...layout.moves], departures: new Map(layout.disks.departures) });
 
   yield* replaceReplicas(layout, { drain: true, repair: mayRepair && (mode === "repair" || mode === "full") });
+  yield* addReplicas(layout);
   let allowed = result();
   let uneven: Plan["uneven"] = new Set();
   if (mode !== "off" && !mayRepair) noteOutage(layout, members, isOutage);
@@ -105,7 +107,9 @@ function reasonToDelayBalancing(layout: Layout, restarting: readonly Broker[]): 
   const goals = new Set(layout.reassigning.map(({ state }) => state.ownGoal));
   if (goals.has(undefined)) return "for an operator's reassignments";
   for (const { goal } of layout.moves) goals.add(goal);
-  return goals.has("repair") || goals.has("drain") || goals.has("spread") ? "for more urgent moves" : undefined;
+  return (["repair", "drain", "grow", "spread"] as const).some((goal) => goals.has(goal))
+    ? "for more urgent moves"
+    : undefined;
 }
 
 function named(brokers: readonly Broker[]): string {

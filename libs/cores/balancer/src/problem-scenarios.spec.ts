@@ -66,6 +66,10 @@ const SCENARIOS: Record<string, [cause: Change, remedy: Change]> = {
     { brokers: [used(1, 82), up] },
   ],
   "spread-resting": [{ brokers: inRacks("aabc"), partitions: [resting] }, { partitions: [on123] }],
+  "growth-lacks-space": [
+    { brokers: [up, used(2, 96)], partitions: [{ replicas: [1], replicasWanted: 2 }] },
+    { brokers: [up, up] },
+  ],
   "spread-lacks-space": [{ brokers: inRacks("aabc", up, up, up, used(4, 75)) }, { brokers: inRacks("aabc") }],
   "balancing-delayed": [{ brokers: [up, { state: "starting" }, up, up] }, { brokers: four }],
   "replicas-uneven": [{ partitions: times(12, resting) }, { partitions: times(12, on123) }],

@@ -5,12 +5,12 @@ import type { Cancellation } from "./cluster";
 import { isLost } from "./goals/replace";
 import { isRunning, type Layout, type Slot } from "./layout";
 
-/** A drain is an operator's command, so it runs in every mode. */
+/** Two goals run in every mode: a drain is an operator's command, and growth completes the creation of a topic. */
 const GOALS_OF_MODE: Record<BalancerMode, readonly BalancerGoal[]> = {
-  off: ["drain"],
-  advise: ["drain"],
-  repair: ["repair", "drain", "spread", "disk"],
-  full: ["repair", "drain", "spread", "disk", "leaders", "replicas", "traffic"],
+  off: ["drain", "grow"],
+  advise: ["drain", "grow"],
+  repair: ["repair", "drain", "grow", "spread", "disk"],
+  full: ["repair", "drain", "grow", "spread", "disk", "leaders", "replicas", "traffic"],
 };
 
 export const BALANCER_GOALS = GOALS_OF_MODE.full;

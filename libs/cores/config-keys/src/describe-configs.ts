@@ -3,6 +3,7 @@
  * the resource's own, the broker's dynamic and static ones (possibly under another key, such as log.retention.hours), and the
  * default. The first synonym is the value in force.
  */
+import { DEFAULT_REPLICAS, effectiveMinIsr } from "@moldau/base";
 import { canonicalValue, type ConfigDefinition, type ConfigType, scaled, type Synonym } from "./definitions/definition";
 import {
   brokerConfigDefinitions,
@@ -78,22 +79,30 @@ export interface BrokerLayers {
 }
 
 /** Every key of a topic: its own value, or else what the broker's keys imply, or else the default. */
-export function describeTopic(overrides: Values, broker: BrokerLayers): ConfigEntry[] {
+export function describeTopic(overrides: Values, broker: BrokerLayers, replicationFactor = 1): ConfigEntry[] {
   return [...topicConfigDefinitions.values()].flatMap((definition) => {
     const synonyms = own(definition.name, overrides, ConfigSource.topic);
     if (definition.onlyWhenSet && synonyms.length === 0) return [];
     if (definition.synonyms.length > 0) synonyms.push(...brokerSynonyms(definition.synonyms, broker));
+    if (definition.name === "min.insync.replicas")
+      replaceDefault(synonyms, effectiveMinIsr(undefined, replicationFactor));
     return [entry(definition, synonyms, { unset: definition.default })];
   });
 }
 
-/** Every key of a broker. */
-export function describeBroker(broker: BrokerLayers): ConfigEntry[] {
+/** Shows a default that depends on the size of the cluster or topic. */
+function replaceDefault(synonyms: readonly ConfigSynonym[], value: number): void {
+  for (const each of synonyms) if (each.source === ConfigSource.default) each.value = String(value);
+}
+
+/** Every key of a broker. `automaticFactor` is what a new topic gets by default, and what tools may therefore request. */
+export function describeBroker(broker: BrokerLayers, automaticFactor = DEFAULT_REPLICAS): ConfigEntry[] {
   const known = [...brokerConfigDefinitions.values()].flatMap((definition) => {
     const itself: Synonym = { key: definition.name, scale: 1 };
     // Kafka lists synonyms in other units, but not, for example, log.dir for log.dirs.
     const others = definition.type === "int" || definition.type === "long" ? definition.synonyms : [];
     const synonyms = brokerSynonyms([itself, ...others], broker);
+    if (definition.name === "default.replication.factor") replaceDefault(synonyms, automaticFactor);
     if (definition.onlyWhenSet) {
       const set = synonyms.filter(({ source }) => source !== ConfigSource.default);
       return set.length === 0 ? [] : [entry(definition, set)];

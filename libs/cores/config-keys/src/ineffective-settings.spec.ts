@@ -5,7 +5,7 @@ const settings = (values: Values = {}) => new Map(Object.entries(values));
 
 it("names the role that reads a key, unless the node has it or the value is the default", () => {
   const given = settings({
-    "default.replication.factor": "3",
+    "default.replication.factor": "2",
     "log.retention.hours": "1",
     "auto.create.topics.enable": "TRUE",
     "listener.name.external.ssl.client.auth": "required",

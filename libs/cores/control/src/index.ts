@@ -19,6 +19,8 @@ export { acknowledgeRecordLosses, reportRecordLoss } from "./replicas/record-los
 export { reportRewinds, rewindsOfElections, uncleanElectionsIn } from "./replicas/rewinds";
 export * from "./replicas/partition-change";
 export * from "./topics/placement";
+export { adoptEarlierTopics, hasTopicsToGrow } from "./topics/default-replication";
+export { followConfiguredMinIsr } from "./replicas/eligible-replicas";
 export * from "./nodes/producer-ids";
 export * from "./topics/reassign-partitions";
 export * from "./configuration/settings";

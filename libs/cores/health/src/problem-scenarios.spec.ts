@@ -14,6 +14,7 @@ import {
   imageOf,
   type MetadataImage,
   recordLossRecord,
+  storedDocuments,
   storeWorkload,
 } from "@moldau/metadata";
 import { assessHealth, checksOfSilentCluster, type HealthOptions } from "./cluster/health";
@@ -48,6 +49,8 @@ interface World extends Partial<GatheredFacts> {
   records?: Partial<WorkloadRecord>[];
   /** Of the first partition of `orders`. */
   losses?: { from: number; to: number; isAborted?: true }[];
+  /** The replicas of `orders`, if an earlier release has created it. */
+  earlierReplicas?: number[];
   groupConfig?: Record<string, string>;
   options?: HealthOptions;
   doctor?: Partial<DoctorFacts>;
@@ -62,13 +65,14 @@ function partitionsOf({ topics = { orders: [1, 2, 3] }, down = [] }: World) {
 }
 
 function imageIn(world: World): MetadataImage {
-  const { records = [], losses = [], down = [], pooled, groupConfig = {} } = world;
+  const { records = [], losses = [], down = [], pooled, earlierReplicas, groupConfig = {} } = world;
   const blank = { groups: [], inputs: [], outputs: [], stateTopics: [], incidents: [], target: "running" };
   const complete = records.map((each) => ({ ...blank, ...each }) as WorkloadRecord);
   const stored = imageOf(
     [
       ...complete.flatMap((each) => storeWorkload(emptyImage(), each, each)),
       ...losses.map((range) => recordLossRecord(emptyImage(), { topicId: "id", partition: 0 }, range)),
+      ...storedDocuments.replication.earlierTopics.records(emptyImage(), earlierReplicas && ["id"]),
     ],
     { offset: 0, epoch: 0 },
   );
@@ -85,7 +89,7 @@ function imageIn(world: World): MetadataImage {
   return {
     brokers: new Map(nodes.map((node) => [node.nodeId, node])),
     topicsByName: new Map(partitionsOf(world).map((topic) => [topic.name, topic])),
-    topicsById: new Map([["id", { name: "orders" }]]),
+    topicsById: new Map([["id", { name: "orders", partitions: [{ replicas: earlierReplicas, adding: [] }] }]]),
     configs: (type: number, name: string) =>
       type === ConfigResourceType.GROUP ? new Map(Object.entries(groupConfig)) : stored.configs(type, name),
     configuredResources: () => stored.configuredResources(),
@@ -312,6 +316,7 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
     }),
     comparison({}),
   ],
+  "topic-lacks-replicas": [{ earlierReplicas: [1] }, { earlierReplicas: [1, 2, 3] }],
   "records-lost": [{ losses: [{ from: 5, to: 9 }] }, { losses: [] }],
   "transaction-aborted": [{ losses: [{ from: 5, to: 9, isAborted: true }] }, { losses: [] }],
   "broker-draining": [draining("draining"), draining("drained")],

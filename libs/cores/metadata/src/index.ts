@@ -23,6 +23,7 @@ export { isOwnFeature, ownFeatureRecords, REGISTERED_LEVELS } from "./own-featur
 export * from "./standbys";
 export * from "./quorum-history";
 export * from "./record-losses";
+export * from "./replication-factors";
 export * from "./rewinds";
 export * from "./records";
 export * from "./retained-topics";

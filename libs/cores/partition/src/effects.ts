@@ -23,6 +23,8 @@ export interface Effects {
   highWatermarkMoved: boolean;
   /** `proposeIsr` would return a proposal: a follower may join. */
   isrChangeDue: boolean;
+  /** The written records must be synced, and reported to `onSynced`. */
+  syncDue: boolean;
   /** A `FollowerStream` has ended: its follower must be told to fetch. */
   streamEnded: boolean;
   isrShrinks: number;
@@ -39,6 +41,7 @@ function noEffects(): Effects {
     wakeReaders: false,
     highWatermarkMoved: false,
     isrChangeDue: false,
+    syncDue: false,
     streamEnded: false,
     isrShrinks: 0,
     isrExpands: 0,

@@ -9,6 +9,10 @@
 // records. A joining follower therefore counts as soon as it is proposed, and a leaving one until the controller has
 // agreed (KIP-497). Below the minimum ISR the high watermark does not advance, so the replicas that left last still have all
 // committed records (KIP-966).
+//
+// A committed record survives the power failure of one machine: it is either in the page caches of two machines, or on the
+// leader's disk. While the ISR is on one machine, the high watermark therefore waits for a sync, also for the appends that were
+// already waiting when the ISR shrank.
 import { assert, KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { NO_PRODUCER_ID, type BatchHeader, type ControlMarker } from "@moldau/record-batch";
 import { closestReplica, type RackAwareReader } from "./closest-replica";
@@ -61,7 +65,7 @@ export abstract class LeaderSteps extends ReplicaView {
     header.baseOffset = baseOffset;
     this.log.assign(header);
     const aborted = this.producerState.apply(header, marker, nowMs);
-    const waitId = this.log.wait(acks, this.log.assignedEnd);
+    const waitId = this.#wait(acks, this.log.assignedEnd);
     return { kind: "write", baseOffset, leaderEpoch: this.current.leaderEpoch, waitId, aborted };
   }
 
@@ -237,11 +241,17 @@ export abstract class LeaderSteps extends ReplicaView {
     if (verdict.kind === "new") return undefined;
     if (verdict.kind === "refused") return verdict;
     if (verdict.kind === "done") {
-      const waitId = this.log.wait(ask.acks, this.log.assignedEnd);
+      const waitId = this.#wait(ask.acks, this.log.assignedEnd);
       return { kind: "duplicate", baseOffset: -1, timestamp: -1, waitId };
     }
     const { baseOffset, timestamp } = verdict;
-    return { kind: "duplicate", baseOffset, timestamp, waitId: this.log.wait(ask.acks, verdict.lastOffset + 1) };
+    return { kind: "duplicate", baseOffset, timestamp, waitId: this.#wait(ask.acks, verdict.lastOffset + 1) };
+  }
+
+  /** With a single replica, acks=1 means the same as acks=all, so that a producer can read what was acknowledged. */
+  #wait(acks: number, requiredOffset: number): number {
+    const awaitsSync = acks === 1 && this.replicationFactor === 1 && this.isAlone;
+    return this.log.wait(awaitsSync ? -1 : acks, requiredOffset);
   }
 
   /** Adopts an ISR that the controller has confirmed, which ends any pending proposal. */
@@ -268,8 +278,14 @@ export abstract class LeaderSteps extends ReplicaView {
   /** Raises the high watermark to the offset that the whole maximal ISR has reached, unless the ISR is below its minimum. */
   protected advanceHighWatermark(nowMs: number): void {
     const state = this.current;
-    if (state.role !== "leader" || this.isUnderMinIsr) return;
-    this.log.raiseHighWatermark(replicatedEnd(state, this.#view(nowMs)));
+    if (state.role !== "leader") return;
+    const { syncedEnd, writtenEnd } = this.log;
+    // Records that were committed by a larger ISR are synced too, because this machine may now have their only copy.
+    const awaitsSync = syncedEnd < writtenEnd && this.isAlone;
+    if (awaitsSync) this.effects.current.syncDue = true;
+    if (this.isUnderMinIsr) return;
+    const replicated = replicatedEnd(state, this.#view(nowMs));
+    this.log.raiseHighWatermark(awaitsSync ? Math.min(replicated, syncedEnd) : replicated);
   }
 }
 

@@ -77,6 +77,7 @@ export class PartitionReplica extends LeaderSteps {
     if (!isFirstAssignment && assignment.partitionEpoch < this.knownPartitionEpoch) return { kind: "unchanged" };
     // The response to a proposal has only the ISR, so the metadata of the same partition epoch still add to it.
     this.addingCount = assignment.adding?.length ?? 0;
+    this.colocated = assignment.colocated ?? [];
     if (!isFirstAssignment && assignment.partitionEpoch === this.knownPartitionEpoch) {
       this.advanceHighWatermark(nowMs);
       return { kind: "unchanged" };
@@ -165,6 +166,13 @@ export class PartitionReplica extends LeaderSteps {
     this.endStreamsWithGap(nowMs);
     if (this.current.role === "leader") this.advanceHighWatermark(nowMs);
     else this.log.raiseHighWatermark(Math.min(this.leaderHighWatermark, upTo));
+  }
+
+  /** The sync that the effect `syncDue` has requested has ended, and everything below `upTo` is on the disk. */
+  onSynced(upTo: number, nowMs: number): void {
+    assert(upTo <= this.log.writtenEnd, "records are synced before they are written");
+    this.log.syncedEnd = Math.max(this.log.syncedEnd, upTo);
+    this.advanceHighWatermark(nowMs);
   }
 
   /** Cancels a wait that the caller has given up. */

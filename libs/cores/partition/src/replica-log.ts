@@ -16,6 +16,7 @@ const UNKNOWN_BYTES = 2 ** 31;
  * Offsets, smallest first:
  * - logStartOffset
  * - highWatermark: all of the maximal ISR have everything below. It never moves back while the replica keeps its epoch.
+ * - synced end: known to be on the disk. It limits the high watermark only while a leader `isAlone`.
  * - written end: in the page cache, or on disk with durability=fsync. It counts as this replica's own.
  * - readable end: other replicas may read it.
  * - assigned end: decided and being written; the next append goes here.
@@ -29,6 +30,7 @@ export class ReplicaLog {
   logStartOffset: number;
   highWatermark: number;
   lastStableOffset: number;
+  syncedEnd: number;
   writtenEnd: number;
   readableEnd: number;
   assignedEnd: number;
@@ -48,6 +50,7 @@ export class ReplicaLog {
   constructor(start: PartitionStart, producerState: ProducerState, effects: EffectCollector) {
     this.logStartOffset = start.logStartOffset;
     this.assignedEnd = start.logEndOffset;
+    this.syncedEnd = Math.min(start.syncedEnd ?? Infinity, start.logEndOffset);
     this.writtenEnd = start.logEndOffset;
     this.readableEnd = start.logEndOffset;
     this.highWatermark = clamp(start.highWatermark, start.logStartOffset, start.logEndOffset);
@@ -128,6 +131,7 @@ export class ReplicaLog {
   /** The log was truncated to `logEndOffset`, or begins again there. */
   truncate(logEndOffset: number): void {
     this.assignedEnd = logEndOffset;
+    this.syncedEnd = Math.min(this.syncedEnd, logEndOffset);
     this.writtenEnd = logEndOffset;
     this.readableEnd = logEndOffset;
     if (this.logStartOffset > logEndOffset) this.logStartOffset = logEndOffset;

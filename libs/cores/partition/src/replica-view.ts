@@ -1,4 +1,4 @@
-import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
+import { effectiveMinIsr, KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
 import { EffectCollector } from "./effects";
 import { lowestLogStart } from "./in-sync-replicas";
 import { ProducerState } from "./producer-state";
@@ -19,6 +19,8 @@ export abstract class ReplicaView {
   protected assigned: readonly NodeId[] = [];
   /** The number of replicas that a reassignment is adding. */
   protected addingCount = 0;
+  /** The other replicas on this replica's machine. */
+  protected colocated: readonly NodeId[] = [];
   /** The last high watermark that a follower has received from the leader. */
   protected leaderHighWatermark = -1;
   protected readonly producerState = new ProducerState();
@@ -75,12 +77,9 @@ export abstract class ReplicaView {
   get seal(): Seal | undefined {
     return this.producerState.seal;
   }
-  /**
-   * min(min.insync.replicas, replication factor): a topic may have fewer replicas than its minimum. Replicas that are being
-   * added do not raise it.
-   */
+  /** Replicas that are being added do not raise the minimum. */
   get effectiveMinIsr(): number {
-    return Math.max(1, Math.min(this.settings.minInsyncReplicas, this.replicationFactor));
+    return effectiveMinIsr(this.settings.minInsyncReplicas, this.replicationFactor);
   }
   /** The number of replicas, without those that a reassignment is adding. */
   get replicationFactor(): number {
@@ -92,6 +91,14 @@ export abstract class ReplicaView {
   }
   get replicas(): readonly NodeId[] {
     return this.assigned;
+  }
+  /** Whether this leader has to sync records before it commits them, because no in-sync replica is on another machine. */
+  get isAlone(): boolean {
+    const state = this.current;
+    if (state.role !== "leader" || this.settings.syncsWhenAlone !== true) return false;
+    if (state.inSync.isr.size > this.colocated.length + 1) return false;
+    for (const id of state.inSync.isr) if (id !== this.nodeId && !this.colocated.includes(id)) return false;
+    return true;
   }
   get isUnderMinIsr(): boolean {
     return this.current.role === "leader" && this.current.inSync.isr.size < this.effectiveMinIsr;

@@ -4,7 +4,10 @@ import type { AbortedTransaction } from "./transactions";
 
 /** Settings of a partition; topic configs may change them at run time. Times in milliseconds. */
 export interface PartitionSettings {
-  minInsyncReplicas: number;
+  /** Undefined if min.insync.replicas is not set. */
+  minInsyncReplicas: number | undefined;
+  /** Whether a leader commits only synced records while its whole ISR is on one machine (moldau.durability=auto). */
+  syncsWhenAlone?: boolean;
   replicaLagTimeMaxMs: number;
   producerIdExpirationMs: number;
 }
@@ -15,6 +18,8 @@ export interface PartitionStart {
   settings: PartitionSettings;
   logStartOffset: number;
   logEndOffset: number;
+  /** The records below this offset are on the disk. Default: the log end. */
+  syncedEnd?: number;
   /** The high watermark from the checkpoint, which is limited to the log end. */
   highWatermark: number;
 }

@@ -1,4 +1,4 @@
-import { addTo, type Steps } from "@moldau/base";
+import { addTo, type Steps, DEFAULT_REPLICAS } from "@moldau/base";
 import { describeTopic } from "@moldau/config-keys";
 import type { PolicyViolation, TopicPolicy } from "@moldau/extensions";
 import { ConfigResourceType, type MetadataImage, type TopicImage } from "@moldau/metadata";
@@ -45,7 +45,7 @@ export class PolicyCheck {
   /** A sentence for each value that a policy has put in place of a default, by new topic. */
   readonly adjustments = new Map<string, string[]>();
   private patternWork = 0;
-  private readonly defaults = new Map<Values, Values>();
+  private readonly defaults = new Map<Values, Values[]>();
 
   constructor(
     private readonly image: MetadataImage,
@@ -166,16 +166,23 @@ export class PolicyCheck {
   }
 
   private effective(shape: TopicShape): EffectiveTopic {
-    return { defaults: this.defaultsOf(), ...shape };
+    const factor = Math.min(DEFAULT_REPLICAS, ...shape.replicationFactors);
+    return { defaults: this.defaultsOf(undefined, factor), ...shape };
   }
 
   /** The values of a topic without settings of its own, given the dynamic defaults of all brokers. */
-  private defaultsOf(dynamicDefault = this.image.configs(ConfigResourceType.BROKER, "")): Values {
-    let defaults = this.defaults.get(dynamicDefault);
+  private defaultsOf(dynamicDefault = this.image.configs(ConfigResourceType.BROKER, ""), factor = 1): Values {
+    const byFactor = this.defaults.get(dynamicDefault) ?? [];
+    let defaults = byFactor[factor];
     if (defaults === undefined) {
-      const entries = describeTopic(NO_VALUES, { dynamic: NO_VALUES, dynamicDefault, static: this.rules.staticConfig });
+      const entries = describeTopic(
+        NO_VALUES,
+        { dynamic: NO_VALUES, dynamicDefault, static: this.rules.staticConfig },
+        factor,
+      );
       defaults = new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name, value] as const])));
-      this.defaults.set(dynamicDefault, defaults);
+      byFactor[factor] = defaults;
+      this.defaults.set(dynamicDefault, byFactor);
     }
     return defaults;
   }

@@ -332,7 +332,7 @@ describe("values", () => {
     expect(defaults.get("retention.ms")).toBe("-1");
     expect(defaults.get("max.message.bytes")).toBe("99");
     expect(defaults.get("cleanup.policy")).toBe("delete");
-    expect(defaults.size).toBe(topicConfigDefinitions.size);
+    expect([...topicConfigDefinitions.keys()].filter((key) => !defaults.has(key))).toEqual(["min.insync.replicas"]);
   });
 
   it("warns about keys without effect", () => {

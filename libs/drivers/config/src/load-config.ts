@@ -434,11 +434,12 @@ export function configOf(given: ReadonlyMap<string, string>): LoadedConfig {
   return config;
 }
 
-/** The default of every topic key, as the broker's keys imply it. */
+/** The default of every topic key, as the broker's keys imply it. An unset min.insync.replicas is absent: it depends on the replicas. */
 export function topicDefaultsOf(given: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const defaults = new Map<string, string>();
   for (const [name, definition] of topicConfigDefinitions) {
     const set = definition.synonyms.find(({ key }) => given.has(key));
+    if (set === undefined && name === "min.insync.replicas") continue;
     defaults.set(name, set ? scaled(given.get(set.key)!, set.scale) : (definition.default ?? ""));
   }
   return defaults;

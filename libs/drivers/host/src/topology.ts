@@ -76,13 +76,9 @@ export function planTopology(options: ClusterShape): NodePlan[] {
     const id = firstIds.controller + i;
     return `${id}@${host}:${rpcPort(id)}`;
   });
-  const replicas = String(Math.min(3, options.brokers));
   const shared: [string, string][] = [
     ["controller.quorum.voters", voters.join(",")],
     ["moldau.advertise", options.advertise],
-    ["offsets.topic.replication.factor", replicas],
-    ["transaction.state.log.replication.factor", replicas],
-    ["transaction.state.log.min.isr", String(Math.min(2, options.brokers))],
   ];
   const node = (
     role: RoleName,

@@ -5,6 +5,7 @@ import {
   isActive,
   isReadOnly,
   LeaderRecoveryState,
+  colocatedWith,
   type MetadataDelta,
   type MetadataImage,
   mirroredTopicOf,
@@ -117,6 +118,7 @@ export class MetadataApplier {
       replicaLagTimeMaxMs: config.number("replica.lag.time.max.ms"),
       producerIdExpirationMs: config.number("producer.id.expiration.ms"),
       maxDecompressedBatchBytes: config.number("moldau.max.decompressed.batch.bytes"),
+      syncsWhenAlone: config.string("moldau.durability") === "auto",
     });
     const topicId = observer.image.topicsByName.get(topic)?.id;
     const isMirrored = topicId !== undefined && isReadOnly(mirroredTopicOf(observer.image, topicId));
@@ -295,7 +297,8 @@ export class MetadataApplier {
       // After an unclean election, the leader of a partition in tiered storage reports its recovery to the controller.
       // Otherwise it would wait for the store again after each restart. Other partitions ignore this state.
       const isRecovering = image.leaderRecoveryState === LeaderRecoveryState.RECOVERING && tiering.leads(hosted);
-      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, isRecovering };
+      const colocated = colocatedWith(context.observer.image, context.nodeId, replicas);
+      const assignment = { leaderId, leaderEpoch, partitionEpoch, replicas, isr, adding, colocated, isRecovering };
       const transition = hosted.replica.assign(assignment, nowMs);
       hosted.settle();
       this.#options.absent.note(hosted);

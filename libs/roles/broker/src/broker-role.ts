@@ -279,6 +279,7 @@ function register(
     clusterId,
     previousNodeEpoch,
     previousIncarnationIds,
+    configuredMinIsr: Number(context.config.atStart.topicDefaults().get("min.insync.replicas") ?? 0),
     lostLogs,
     hasCopiedDirs,
     appliedMetadata: applied,

@@ -8,7 +8,13 @@ import {
   KafkaAnswer,
   type KafkaCall,
 } from "@moldau/contracts";
-import { bootstrapRecords, type ControlSettings, NodeSessions, restrictLenientTenants } from "@moldau/control";
+import {
+  adoptEarlierTopics,
+  bootstrapRecords,
+  type ControlSettings,
+  NodeSessions,
+  restrictLenientTenants,
+} from "@moldau/control";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
 import {
@@ -339,6 +345,7 @@ async function writeBootstrapRecords(context: RoleContext<"controller">, parts: 
     records: [
       ...beginning(image),
       ...ownFeatureRecords(image),
+      ...adoptEarlierTopics(image, settings),
       ...kraftVersionRecords(image, quorum),
       ...historyRecords(image, () => randomUuid(context.random)),
     ],

@@ -1,8 +1,13 @@
 import { type Config, definitionsOf, resourceProblem } from "@moldau/config";
 import { apiError, type ConfigRules, type ControlSettings } from "@moldau/control";
-import { ConfigResourceType } from "@moldau/metadata";
+import {
+  ConfigResourceType,
+  GROUP_METADATA_TOPIC,
+  SHARE_GROUP_STATE_TOPIC,
+  TRANSACTION_STATE_TOPIC,
+} from "@moldau/metadata";
 
-const STATE_KEY = "moldau.state.topic.replication.factor";
+const FACTOR_KEY = "default.replication.factor";
 const WITNESSES_KEY = "moldau.election.witnesses";
 const GRACE_KEY = "moldau.remote.storage.deleted.topic.retention.ms";
 
@@ -11,12 +16,15 @@ export function controlSettingsOf(config: Config): ControlSettings {
   const topicDefaults = config.topicDefaults();
   return {
     defaultPartitions: config.number("num.partitions"),
-    defaultReplicationFactor: config.number("default.replication.factor"),
-    ...(config.isSet(STATE_KEY) && { stateTopicReplicationFactor: config.number(STATE_KEY) }),
+    ...(config.isSet(FACTOR_KEY) && { defaultReplicationFactor: config.number(FACTOR_KEY) }),
+    fixedInternalTopics: [
+      ...(config.isSet("offsets.topic.replication.factor") ? [GROUP_METADATA_TOPIC, SHARE_GROUP_STATE_TOPIC] : []),
+      ...(config.isSet("share.coordinator.state.topic.replication.factor") ? [SHARE_GROUP_STATE_TOPIC] : []),
+      ...(config.isSet("transaction.state.log.replication.factor") ? [TRANSACTION_STATE_TOPIC] : []),
+    ],
     deleteTopicEnabled: config.boolean("delete.topic.enable"),
     ...(config.isSet(GRACE_KEY) && { deletedTopicRetentionMs: config.number(GRACE_KEY) }),
     sessionTimeoutMs: config.number("broker.session.timeout.ms"),
-    trustsKilledReplicas: !config.boolean("moldau.compare.replicas.after.kill"),
     ...(config.isSet(WITNESSES_KEY) && { electionWitnesses: config.number(WITNESSES_KEY) }),
     topicDefaults,
     configRules: configRulesOf(config, topicDefaults),

@@ -163,7 +163,18 @@ function lacksOwners(image: MetadataImage, name: string): boolean {
   return topic?.partitions.some((_, shard) => (image.shardOwner(topic.id, shard)?.ownerId ?? -1) < 0) ?? false;
 }
 
-/** Creates the internal topic of a coordinator, with the same settings as Kafka. */
+function configured({ config }: Gateway, key: NumberKey): number | undefined {
+  return config.isSet(key) ? config.number(key) : undefined;
+}
+
+function minIsrConfig(minIsr: number | undefined): [string, string][] {
+  return minIsr === undefined ? [] : [["min.insync.replicas", String(minIsr)]];
+}
+
+/**
+ * Creates the internal topic of a coordinator, with the same settings as Kafka. Without a configured replication factor, its
+ * replicas and their minimum follow the size of the cluster.
+ */
 function createShardTopic(gateway: Gateway, name: string): Promise<number> {
   const { config } = gateway;
   if (name === SHARE_GROUP_STATE_TOPIC) return createShareStateTopic(gateway);
@@ -171,7 +182,7 @@ function createShardTopic(gateway: Gateway, name: string): Promise<number> {
     return createTopicOnce(gateway, {
       name,
       numPartitions: config.number("offsets.topic.num.partitions"),
-      replicationFactor: config.number("offsets.topic.replication.factor"),
+      replicationFactor: configured(gateway, "offsets.topic.replication.factor") ?? -1,
       configs: [
         ["cleanup.policy", "compact"],
         segmentBytes(config.number("offsets.topic.segment.bytes")),
@@ -179,16 +190,17 @@ function createShardTopic(gateway: Gateway, name: string): Promise<number> {
       ],
     });
   }
+  const replicationFactor = configured(gateway, "transaction.state.log.replication.factor");
   return createTopicOnce(gateway, {
     name,
     numPartitions: config.number("transaction.state.log.num.partitions"),
-    replicationFactor: config.number("transaction.state.log.replication.factor"),
+    replicationFactor: replicationFactor ?? -1,
     // A lost decision about a transaction leaves it half committed. Source: TransactionStateManager.transactionTopicConfigs.
     configs: [
       ["cleanup.policy", "compact"],
       segmentBytes(config.number("transaction.state.log.segment.bytes")),
       ["compression.type", "uncompressed"],
-      ["min.insync.replicas", String(config.number("transaction.state.log.min.isr"))],
+      ...minIsrConfig(configured(gateway, "transaction.state.log.min.isr") ?? (replicationFactor && 2)),
       ["unclean.leader.election.enable", "false"],
     ],
   });
@@ -201,23 +213,25 @@ function createShardTopic(gateway: Gateway, name: string): Promise<number> {
 function createShareStateTopic(gateway: Gateway): Promise<number> {
   const { config, image } = gateway;
   if (!image.features.has(SHARE_FEATURE)) return Promise.resolve(KafkaError.UNSUPPORTED_VERSION);
-  const setOr = (key: NumberKey, otherwise: number) => (config.isSet(key) ? config.number(key) : otherwise);
-  const replicationFactor = setOr(
-    "share.coordinator.state.topic.replication.factor",
-    config.number("offsets.topic.replication.factor"),
-  );
-  const minIsr = setOr("share.coordinator.state.topic.min.isr", Math.min(2, replicationFactor));
+  const replicationFactor =
+    configured(gateway, "share.coordinator.state.topic.replication.factor") ??
+    configured(gateway, "offsets.topic.replication.factor");
+  const minIsr =
+    configured(gateway, "share.coordinator.state.topic.min.isr") ??
+    (replicationFactor && Math.min(2, replicationFactor));
   return createTopicOnce(gateway, {
     name: SHARE_GROUP_STATE_TOPIC,
-    numPartitions: setOr("share.coordinator.state.topic.num.partitions", config.number("offsets.topic.num.partitions")),
-    replicationFactor,
+    numPartitions:
+      configured(gateway, "share.coordinator.state.topic.num.partitions") ??
+      config.number("offsets.topic.num.partitions"),
+    replicationFactor: replicationFactor ?? -1,
     configs: [
       ["cleanup.policy", "delete"],
       ["retention.ms", "-1"],
       ["retention.bytes", "-1"],
       segmentBytes(config.number("share.coordinator.state.topic.segment.bytes")),
       ["compression.type", "producer"],
-      ["min.insync.replicas", String(minIsr)],
+      ...minIsrConfig(minIsr),
     ],
   });
 }

@@ -160,7 +160,7 @@ describe("topics that a gateway has created", () => {
     const find = (writer: Writer) => writeFindCoordinatorRequest(writer, { keyType: 1, coordinatorKeys: ["mine"] }, 4);
     expect(await created(ApiKey.FindCoordinator, find, { "transaction.state.log.min.isr": "3" })).toEqual([
       50,
-      3,
+      -1,
       "cleanup.policy=compact",
       "compression.type=uncompressed",
       "min.insync.replicas=3",

@@ -125,7 +125,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
   const retentionMs = query.window?.retention?.ms;
   const create = await planStorage(sink, session, {
     clause,
-    newTopic: found ? undefined : shape,
+    newTopic: found ? undefined : { ...shape, isInherited: requested.replicas === undefined },
     inputs: sources,
     retentionMs,
     at,

@@ -107,7 +107,12 @@ export async function draftView(statement: StatementOf<"createView">, text: stri
   plan.into(sink);
   // Operators are stored as calls, which nest deeper. A text that servers could not parse must not be stored.
   parseStatement(select);
-  const create = await planStorage(sink, session, { clause, newTopic: found ? undefined : shape, inputs: sources, at });
+  const create = await planStorage(sink, session, {
+    clause,
+    newTopic: found ? undefined : { ...shape, isInherited: requested.replicas === undefined },
+    inputs: sources,
+    at,
+  });
   const changeOf = (created: Source): CatalogChange => ({
     kind: "createQuery",
     query: {

@@ -10,7 +10,7 @@ import {
   type Name,
 } from "@moldau/sql";
 import { inheritedConfigs, warnOfShortLife } from "./derived-topics";
-import type { TopicShape } from "./ports";
+import type { NewTopicShape, TopicShape } from "./ports";
 import { planSchemas } from "./schemas";
 import type { Session } from "./session";
 
@@ -48,7 +48,7 @@ export function requestedShape(clause: WithClause, topic: string, found: TopicSh
 export interface StorageOptions {
   readonly clause: WithClause;
   /** Undefined if the topic exists. */
-  readonly newTopic: Partial<TopicShape> | undefined;
+  readonly newTopic: NewTopicShape | undefined;
   /** The sources of the query that writes it, if there is one. */
   readonly inputs?: readonly Source[];
   /** The RETENTION of a query's window. */

@@ -40,8 +40,8 @@ function topicPort(admin: Admin): TopicPort {
         defaultRetentionMs: inherited && Number(inherited.value) * RETENTION_UNITS_MS[inherited.name]!,
       };
     },
-    async create(name, { partitions, replicas }, configs) {
-      const topic = { name, partitions, replicationFactor: replicas, configs };
+    async create(name, { partitions, replicas, isInherited }, configs) {
+      const topic = { name, partitions, replicationFactor: replicas, prefersDefaultFactor: isInherited, configs };
       await admin.createTopic(topic).catch(unless(KafkaError.TOPIC_ALREADY_EXISTS));
       // The broker that responds may not know the topic yet.
       return (await describe(name)) ?? { partitions: partitions ?? 1, replicas: replicas ?? 1 };

@@ -2,6 +2,9 @@
 import type { SchemaId, SchemaSource } from "@moldau/schema-codecs";
 import type { Header } from "@moldau/topology";
 
+/** `isInherited`: the replicas are those of an input, and no statement has chosen them. */
+export type NewTopicShape = Partial<TopicShape> & { readonly isInherited?: boolean };
+
 export interface TopicShape {
   readonly partitions: number;
   readonly replicas: number;
@@ -28,7 +31,7 @@ export interface TopicPort {
   list(): Promise<string[]>;
   configs(topic: string): Promise<TopicConfigs>;
   /** What `shape` leaves out is the cluster's default. A topic that exists is left as it is. */
-  create(topic: string, shape: Partial<TopicShape>, configs: Readonly<Record<string, string>>): Promise<TopicShape>;
+  create(topic: string, shape: NewTopicShape, configs: Readonly<Record<string, string>>): Promise<TopicShape>;
   /** Succeeds if the topic does not exist. */
   delete(topic: string): Promise<void>;
   /** A bounded number of the first and the last committed records, or a few records from one end of each partition. */

@@ -66,6 +66,8 @@ export class Faults {
         }
         return;
       }
+      case "join":
+        return this.#node(fault.node).start();
       case "pause":
         return this.#node(fault.node).pause(time.nowMs + fault.forMs);
       case "clean-restart": {
@@ -199,19 +201,23 @@ export class Faults {
 
   /**
    * Without a sync before acknowledgements, only one machine at a time may lose records, by a power cut or a disk failure: first
-   * every partition must be complete on all of its replicas again. As with Kafka, more is not guaranteed.
+   * every partition must be complete on all of its replicas again. As with Kafka, more is not guaranteed. With the default settings,
+   * one machine may lose power in any state of the partitions.
    */
   #mayLoseRecords(node: SimulatedNode): boolean {
     const { world } = this;
     const { image } = world.admin.client.observer;
-    if (world.brokers.some((broker) => !broker.isReady)) return false;
     const last = this.#lastLoss;
-    if (last !== undefined && (image.brokers.get(last.nodeId)?.epoch ?? -1) <= last.epoch) return false;
-    for (const topic of image.topicsByName.values()) {
-      for (const { isr, replicas } of topic.partitions) {
-        if (isr.length < replicas.length || isr.length < 3) return false;
-      }
-    }
+    const partitions = [...image.topicsByName.values()].flatMap((topic) => topic.partitions);
+    const hasReturned = last === undefined || (image.brokers.get(last.nodeId)?.epoch ?? -1) > last.epoch;
+    const isWhole = () =>
+      hasReturned &&
+      world.brokers.every((broker) => broker.isReady) &&
+      partitions.every(
+        ({ isr, replicas }) => isr.length === replicas.length && (isr.length >= 3 || world.plan.defaults),
+      );
+    const isOnlyLoss = world.plan.defaults !== undefined && (last === undefined || last.nodeId === node.nodeId);
+    if (!isOnlyLoss && !isWhole()) return false;
     this.#lastLoss = { nodeId: node.nodeId, epoch: image.brokers.get(node.nodeId)?.epoch ?? -1 };
     return true;
   }

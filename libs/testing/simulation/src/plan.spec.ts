@@ -8,7 +8,7 @@ it("a seed determines the plan", () => {
 it("some hundred seeds cover every fault, size and durability", () => {
   const plans = Array.from({ length: 400 }, (_, i) => drawPlan(i, "all"));
   const kinds = new Set(plans.flatMap(({ schedule }) => schedule.map(({ kind }) => kind)));
-  expect([...kinds].sort()).toEqual([...new Set(profiles["all"]), "store-trouble"].sort());
+  expect([...kinds].sort()).toEqual([...new Set(profiles["all"]), "store-trouble", "join"].sort());
   expect(new Set(plans.map(({ controllers }) => controllers.length))).toEqual(new Set([1, 3]));
   expect(new Set(plans.map(({ fsync }) => fsync))).toEqual(new Set([true, false]));
 });
@@ -24,9 +24,20 @@ it("gateways run in the brokers' processes, in separate ones, or not at all", ()
 
 it("all machines lose power at once only if acknowledged records are synced", () => {
   for (let seed = 0; seed < 400; seed++) {
-    const { fsync, schedule } = drawPlan(seed, "power");
-    if (!fsync) expect(schedule.map(({ kind }) => kind)).not.toContain("power-cut-all");
+    const { fsync, defaults, schedule } = drawPlan(seed, "power");
+    if (!fsync && !defaults?.isOneMachine) expect(schedule.map(({ kind }) => kind)).not.toContain("power-cut-all");
   }
+});
+
+it("half of the seeds have no setting, on one, two, three and five brokers", () => {
+  const plans = Array.from({ length: 40 }, (_, seed) => drawPlan(seed, "all")).filter(({ defaults }) => defaults);
+  expect(plans).toHaveLength(20);
+  const counts = plans.map(({ nodes }) => nodes.filter(({ role }) => role === "broker").length);
+  expect(new Set(counts)).toEqual(new Set([1, 2, 3, 5]));
+  const keys = new Set(plans.flatMap(({ nodes }) => nodes.flatMap(({ config }) => [...config.keys()])));
+  expect(
+    [...keys].filter((key) => !/^(node\.id|process\.roles|listeners|.*\.(dirs?|voters|advertise))$/.test(key)),
+  ).toEqual([]);
 });
 
 it("lists the profiles if the given one is unknown", () => {

@@ -1,5 +1,6 @@
 import { type NodeId, SeededRandom } from "@moldau/base";
 import { OPERATING_SYSTEMS } from "@moldau/disk";
+import { type DefaultsPlan, hasDefaultSettings, withDefaultSettings } from "./default-plan";
 import type { NetworkConditions } from "./network/network";
 import { drawSchedule, type Fault, type FaultKind } from "./schedule";
 import type { NodeSpec } from "./node/simulated-node";
@@ -35,6 +36,8 @@ export interface Plan {
   readonly compactedSegmentBytes: number;
   /** Set if the clients' topic is tiered. */
   readonly tiering?: TieringPlan;
+  /** Set if the run has no settings. */
+  readonly defaults?: DefaultsPlan;
   readonly chaosMs: number;
   readonly schedule: readonly Fault[];
 }
@@ -139,6 +142,7 @@ export const profiles: Readonly<Record<string, readonly FaultKind[]>> = {
 /** Draws a run: sizes, settings, network conditions and faults all follow from the seed. */
 export function drawPlan(seed: number, profile: string): Plan {
   const plan = drawWithoutTiering(seed, profile);
+  if (hasDefaultSettings(seed, profile)) return withDefaultSettings(plan, profiles[profile]!);
   const added = drawTiering(seed, profile, plan.chaosMs);
   if (added === undefined) return plan;
   const nodes = plan.nodes.map((node) => ({ ...node, config: new Map([...node.config, ...added.config]) }));

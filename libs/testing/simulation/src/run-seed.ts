@@ -231,6 +231,7 @@ async function run(world: World, scenario: Scenario): Promise<void> {
   const busy = [...world.producers, ...transactors, ...members];
   await time.run(time.nowMs + 30_000, () => busy.every(({ isIdle }) => isIdle));
   if (scenario.settle) await scenario.settle();
+  if (plan.defaults) await checkReplicaCounts(world);
   await finalReads(world);
   await world.share?.drain();
   checkImpliedAcks(world);
@@ -243,6 +244,19 @@ async function run(world: World, scenario: Scenario): Promise<void> {
 function notReady(world: World): string {
   const waiting = [...world.nodes.values()].filter((node) => !node.isReady);
   return waiting.map(({ nodeId, role, notReady }) => `${role} ${nodeId}: ${notReady.join(", ")}`).join("; ");
+}
+
+/** Without settings, each partition must end with three replicas, or with one on each broker, whenever the brokers have joined. */
+async function checkReplicaCounts(world: World): Promise<void> {
+  const wanted = Math.min(3, world.brokers.length);
+  const wrong = () =>
+    [...world.admin.client.observer.image.topicsByName.values()].flatMap(({ name, partitions }) =>
+      partitions.flatMap(({ partition, replicas, adding }) =>
+        replicas.length === wanted && adding.length === 0 ? [] : `${name}-${partition} is on ${replicas.join()}`,
+      ),
+    );
+  await world.time.run(world.time.nowMs + FINAL_MS, () => wrong().length === 0);
+  if (wrong().length > 0) world.violation("too-few-replicas", wrong().join("; "));
 }
 
 /** One more write to each partition must succeed, and a new consumer must read all records. */

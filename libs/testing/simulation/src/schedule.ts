@@ -6,6 +6,8 @@ export type Fault = { readonly atMs: number } & (
   /** A power cut: data that was not synced is lost, except for the share `keep`. */
   | { kind: "power-cut"; node: NodeId; downMs: number; keep: number }
   | { kind: "power-cut-all"; downMs: number; keep: number }
+  /** A broker starts for the first time. */
+  | { kind: "join"; node: NodeId }
   | { kind: "pause"; node: NodeId; forMs: number }
   | { kind: "clean-restart"; node: NodeId; downMs: number }
   /** Messages from `from` to `to` are dropped. */
@@ -79,6 +81,8 @@ function drawFault(random: SeededRandom, size: ClusterSize, kind: FaultKind, atM
       return { atMs, kind, node, downMs, keep };
     case "power-cut-all":
       return { atMs, kind, downMs, keep };
+    case "join":
+      return { atMs, kind, node };
     case "pause":
       return { atMs, kind, node, forMs };
     case "cut": {

@@ -1,4 +1,4 @@
-import { KafkaError } from "@moldau/base";
+import { effectiveMinIsr, KafkaError } from "@moldau/base";
 import type { HistoryEvent } from "@moldau/history";
 import type { MetadataImage } from "@moldau/metadata";
 import type { CallContext } from "@moldau/rpc";
@@ -14,7 +14,7 @@ interface ProbeOptions {
   readonly time: VirtualTime;
   /** All partitions of the clients' topic. */
   readonly partitions: readonly TopicPartition[];
-  readonly minIsr: number;
+  readonly minIsr: number | undefined;
   /** Undefined until the administrator has learned of the topic. */
   topicId(): string | undefined;
   brokers(): readonly SimulatedNode[];
@@ -52,7 +52,11 @@ export class WatermarkProbes {
     const { partitions, minIsr, time } = this.options;
     for (const each of partitions) {
       const state = image.topicsByName.get(each.topic)?.partitions[each.partition];
-      if (state === undefined || state.isr.length >= minIsr) continue;
+      if (
+        state === undefined ||
+        state.isr.length >= effectiveMinIsr(minIsr, state.replicas.length - state.adding.length)
+      )
+        continue;
       const { leaderEpoch } = state;
       const key = `${nameOf(each)} ${leaderEpoch}`;
       if (this.#underMinIsr.has(key)) continue;

@@ -1,9 +1,9 @@
 import { type NodeId, SeededRandom } from "@moldau/base";
-import type { HistoryEvent } from "@moldau/history";
-import type { MetadataImage } from "@moldau/metadata";
+import type { CommitEvent, HistoryEvent } from "@moldau/history";
+import { type MetadataImage, rewindsOf } from "@moldau/metadata";
 import { AccountMaker } from "./clients/account-maker";
 import { Admin } from "./clients/admin";
-import type { ClientOptions, TopicPartition } from "./clients/client";
+import { type ClientOptions, nameOf, type TopicPartition } from "./clients/client";
 import { Committer } from "./clients/committer";
 import { Consumer } from "./clients/consumer";
 import { ConsumerMember } from "./clients/consumer-member";
@@ -19,6 +19,7 @@ import type { LogLine } from "./node/simulated-telemetry";
 import { ShareWorkload } from "./share-workload";
 import { Bucket } from "./tiering/bucket";
 import { Trace } from "./trace";
+import { WALL_START_MS } from "./time/virtual-globals";
 import { SIMULATION, type VirtualTime } from "./time/virtual-time";
 import { WatermarkProbes } from "./watermark-probes";
 
@@ -38,6 +39,7 @@ const TRANSACTIONS_TOPIC = "__transaction_state";
 const TRANSACTION_TIMEOUT_MS = 6_000;
 /** The minimum in the configuration of these runs. */
 const SESSION_TIMEOUT_MS = 1_500;
+const DEFAULT_SESSION_TIMEOUT_MS_MIN = 6_000;
 /** Delay before a node is restarted after it gave up because of its disk. */
 const RESTART_MS = 400;
 
@@ -65,6 +67,8 @@ export class World {
   members: (Member | ConsumerMember)[] = [];
   readonly formerMembers: (Member | ConsumerMember)[] = [];
   #memberOffset = 0;
+  /** The rewinds that the history has, by partition and time. */
+  readonly #rewinds = new Set<string>();
   readonly logLines: string[] = [];
   onControllerImage: ((image: MetadataImage) => void) | undefined;
   onLog: ((node: SimulatedNode, line: LogLine) => void) | undefined;
@@ -105,6 +109,7 @@ export class World {
         onLog: (of, line) => this.#onLog(of, line),
         onControllerImage: (image) => {
           this.#probes?.onControllerImage(image);
+          if (plan.defaults) this.#noteRewinds(image);
           this.onControllerImage?.(image);
         },
         onFatal: (of, error) => this.#onFatal(of, error),
@@ -124,32 +129,41 @@ export class World {
     return [...this.nodes.values()].filter(({ role }) => role === "coordinator");
   }
 
-  /** Whether all nodes are running and ready. */
+  /** Whether all nodes are running and ready, apart from brokers that have yet to join. */
   get isReady(): boolean {
     // Called after every event during the start.
-    for (const node of this.nodes.values()) if (!node.isReady) return false;
+    for (const node of this.nodes.values()) if (!node.isReady && !this.#hasYetToJoin(node)) return false;
     return true;
   }
 
+  #hasYetToJoin({ nodeId, incarnation }: SimulatedNode): boolean {
+    return incarnation === 0 && this.plan.defaults?.lateBrokers.includes(nodeId) === true;
+  }
+
   startNodes(): void {
-    for (const node of this.nodes.values()) node.start();
+    for (const node of this.nodes.values()) if (!this.#hasYetToJoin(node)) node.start();
     this.admin.client.run(() => Promise.resolve());
   }
 
   createTopics(onDone: () => void): void {
     const { plan } = this;
     const safe = ["min.insync.replicas", String(MIN_ISR)] as const;
-    const replication = { replicationFactor: 3, configs: [safe, ...(plan.tiering?.topicConfigs ?? [])] };
-    const compacted = {
-      replicationFactor: 3,
-      configs: [
-        safe,
-        ["cleanup.policy", "compact"],
-        ["internal.segment.bytes", String(plan.compactedSegmentBytes)],
-        ["min.cleanable.dirty.ratio", "0.01"],
-        ["delete.retention.ms", "300"],
-      ] as const,
-    };
+    const unset = { replicationFactor: -1, configs: [] };
+    const replication = plan.defaults
+      ? unset
+      : { replicationFactor: 3, configs: [safe, ...(plan.tiering?.topicConfigs ?? [])] };
+    const compacted = plan.defaults
+      ? { ...unset, configs: [["cleanup.policy", "compact"]] as const }
+      : {
+          replicationFactor: 3,
+          configs: [
+            safe,
+            ["cleanup.policy", "compact"],
+            ["internal.segment.bytes", String(plan.compactedSegmentBytes)],
+            ["min.cleanable.dirty.ratio", "0.01"],
+            ["delete.retention.ms", "300"],
+          ] as const,
+        };
     this.admin.client.run(async () => {
       await this.admin.createTopics([
         { name: TOPIC, partitions: plan.partitions, ...replication },
@@ -181,7 +195,7 @@ export class World {
       time: this.time,
       partitions,
       topicId: () => this.admin.client.observer.image.topicsByName.get(TOPIC)?.id,
-      minIsr: MIN_ISR,
+      minIsr: plan.defaults ? undefined : MIN_ISR,
       brokers: () => this.brokers,
       record: (event) => this.history.push(event),
     });
@@ -266,7 +280,11 @@ export class World {
           topic: TOPIC,
           rackId: plan.memberRacks ? rackOf(options.nodeId) : null,
         })
-      : new Member({ ...options, partitions, sessionTimeoutMs: SESSION_TIMEOUT_MS });
+      : new Member({
+          ...options,
+          partitions,
+          sessionTimeoutMs: plan.defaults ? DEFAULT_SESSION_TIMEOUT_MS_MIN : SESSION_TIMEOUT_MS,
+        });
     this.members.push(member);
     member.start();
   }
@@ -278,11 +296,34 @@ export class World {
     consumer.start();
   }
 
+  /**
+   * After the power failure of a partition's only in-sync replica, coordinators move offsets beyond its end back to that end. The
+   * clients commit invented offsets, which can lie there, so the move is recorded as a commit of each group that has such an offset.
+   */
+  #noteRewinds(image: MetadataImage): void {
+    const topicId = image.topicsByName.get(TOPIC)?.id;
+    for (const each of this.partitions) {
+      const partition = nameOf(each);
+      for (const { atMs, offset } of topicId ? rewindsOf(image, { topicId, partition: each.partition }) : []) {
+        if (offset === undefined || this.#rewinds.has(`${partition} ${atMs}`)) continue;
+        this.#rewinds.add(`${partition} ${atMs}`);
+        const beyond = this.history.filter(
+          (event) => event.type === "commit" && event.partition === partition && event.offset > offset,
+        );
+        const move = { type: "commit", process: "coordinator", partition, offset, invokeMs: this.time.nowMs } as const;
+        for (const group of new Set((beyond as CommitEvent[]).map(({ group }) => group)))
+          this.history.push({ ...move, group, outcome: { kind: "unknown" } });
+      }
+    }
+  }
+
   #clientOptions(): ClientOptions {
     return {
       nodeId: this.#nextClient++,
       voters: this.plan.controllers,
       time: this.time,
+      // The default retention would delete records whose timestamps count from the start of the run.
+      startTimestamp: this.plan.defaults ? WALL_START_MS : 0,
       network: this.network,
       random: this.#clientRandom,
       record: (event) => this.history.push(event),

@@ -10,7 +10,6 @@ export interface ClusterFacts extends ServiceUrls {
   readonly clientProblem?: string | undefined;
   readonly nodes: readonly TestNode[];
   readonly dataDir: string;
-  readonly replicationFactor: number | undefined;
   /** The options `apply` and `secretsDir`, as absolute paths. */
   readonly files: readonly string[];
   readonly secretsDir: string;

@@ -148,7 +148,6 @@ export class LocalControl implements ClusterControl {
     const groups = this.#isSplit ? plans.map((plan) => [plan]) : [plans];
     this.#sets = groups.map((group) => ({ plans: group, runner: undefined }));
     const bootstrap = await this.#startSets(this.#sets);
-    const hasDefault = plans[0]!.config.has("default.replication.factor");
     const facts = {
       client: { bootstrap, ...security.client },
       clientProblem: clientProblemOf(options),
@@ -156,7 +155,6 @@ export class LocalControl implements ClusterControl {
       dataDir: this.#dataDir,
       files: [options.apply ?? []].flat().map((path) => resolve(path)),
       secretsDir: resolve(options.secretsDir ?? join(this.#dataDir, "secrets")),
-      replicationFactor: hasDefault ? undefined : Math.min(3, options.brokers ?? 1),
     };
     if (options.sasl || options.offsetsTopic) await this.#prepare(facts, security);
     const { registry, rest, sql, connect } = options;

@@ -62,6 +62,7 @@ export async function planNodes(
     overrides: new Map([
       ["offsets.topic.num.partitions", "4"],
       ["group.initial.rebalance.delay.ms", "0"],
+      ["moldau.durability", "buffer"],
       ...security.settings,
       ...entriesOf(options.config ?? {}).map(([key, value]): [string, string] => [key, textOf(value)]),
     ]),

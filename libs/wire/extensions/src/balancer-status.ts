@@ -4,7 +4,7 @@ import { countText } from "@moldau/base";
 export type BalancerMode = "off" | "advise" | "repair" | "full";
 
 /** The purposes of moves, the most urgent first. */
-export type BalancerGoal = "repair" | "drain" | "spread" | "disk" | "leaders" | "replicas" | "traffic";
+export type BalancerGoal = "repair" | "drain" | "grow" | "spread" | "disk" | "leaders" | "replicas" | "traffic";
 
 export interface BalancerMove {
   topic: string;

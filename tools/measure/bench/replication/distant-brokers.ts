@@ -12,7 +12,7 @@ import { makeTopic } from "../generator/topics";
 import { ApacheKafka, serverJvm } from "../systems/apache-kafka";
 import { end, start } from "../systems/children";
 import { moldauProgram } from "../systems/moldau";
-import { type Place, sharedOptions, type System } from "../systems/system";
+import { moldauOptions, type Place, type System } from "../systems/system";
 import { dropTopic } from "../workloads/topic";
 
 const host = "127.0.0.1";
@@ -129,7 +129,7 @@ export class DistantMoldau implements System {
     this.failed = new Promise((_, reject) => {
       this.nodes = plans.map(({ role, nodeId, config }, index) => {
         const name = `${role}-${nodeId}`;
-        const values = { ...Object.fromEntries(config), ...sharedOptions, ...this.overrides };
+        const values = { ...Object.fromEntries(config), ...moldauOptions, ...this.overrides };
         values["moldau.admin.listener"] = `${host}:${adminPort + index}`;
         const peerPort = moldauPeerPorts(this.place)[nodeId - 1];
         if (peerPort !== undefined) values["advertised.listeners"] = `RPC://${relayHost}:${peerPort}`;

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { makeCertificate } from "./certificate";
 import { end, start } from "./children";
-import { type Place, sharedOptions, type System } from "./system";
+import { moldauOptions, type Place, type System } from "./system";
 
 export const moldauProgram = join(__dirname, "../../../../apps/cli/bin/moldau.cjs");
 
@@ -13,6 +13,8 @@ export class Moldau implements System {
   readonly bootstrap: string;
   failed: Promise<never> = new Promise(() => undefined);
   private process: ChildProcess | undefined;
+  /** Further settings, which take precedence. */
+  settings: Readonly<Record<string, string>> = {};
   private stopping = false;
   private security: Readonly<Record<string, string>> = {};
 
@@ -46,7 +48,7 @@ export class Moldau implements System {
     const { dir, port, adminPort } = this.place;
     const args = [this.program, "up", ...this.args, "--brokers", String(this.brokers), "--data", dir];
     args.push("--port", String(port), "--admin-port", String(adminPort));
-    for (const [key, value] of Object.entries({ ...sharedOptions, ...this.security }))
+    for (const [key, value] of Object.entries({ ...moldauOptions, ...this.security, ...this.settings }))
       args.push("-o", `${key}=${value}`);
     const env = { ...process.env };
     if (this.profiles !== undefined) {

@@ -36,3 +36,6 @@ export const sharedOptions: Readonly<Record<string, string | number>> = {
   "group.initial.rebalance.delay.ms": 0,
   "log.segment.delete.delay.ms": 200,
 };
+
+/** Kafka does not sync, and Moldau would, since all brokers share this machine. `npm run bench -- sync` measures that. */
+export const moldauOptions: typeof sharedOptions = { ...sharedOptions, "moldau.durability": "buffer" };

@@ -24,6 +24,7 @@ export interface ClusterPlan {
   environmentOf(name: string): Record<string, string>;
   /** The file system of a process; undefined: it uses a folder of the run's directory. */
   diskOf(name: string): LoopDisk | undefined;
+  brokers: number;
   /** Number of gateways; 2 by default. */
   gateways?: number;
   say(line: string): void;
@@ -188,7 +189,7 @@ export function refusedToStart(ends: readonly { how: string; expected: boolean }
   return last.length === refusalsMax && last.every(({ how, expected }) => how === "status 2" && !expected);
 }
 
-/** The ten processes of a run. */
+/** The processes of a run. */
 export class Cluster {
   readonly nodes: readonly Node[];
   /** `host:port` for clients, one of each gateway. */
@@ -204,7 +205,7 @@ export class Cluster {
     const plans = planTopology({
       split: true,
       controllers: 3,
-      brokers: 3,
+      brokers: plan.brokers,
       coordinators: 2,
       gateways: plan.gateways ?? 2,
       dataDir: join(plan.directory, "data"),

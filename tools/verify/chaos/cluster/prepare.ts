@@ -13,7 +13,7 @@ import { faketimeLibrary, findLibrdkafka, fiuLibraries, has } from "./machine";
 import { letVotersChange } from "../faults/membership";
 import { LoopbackNetwork, NamespaceNetwork, namespacesRefused, type Network } from "../faults/network";
 import { Cluster, type ClusterPlan } from "./nodes";
-import { type ChaosOptions, type FaultClass, outageClasses, UsageError } from "../options";
+import { type ChaosOptions, type Durability, type FaultClass, outageClasses, UsageError } from "../options";
 import type { RunSlot } from "./slot";
 
 const readyTimeoutMs = 90_000;
@@ -113,7 +113,8 @@ export async function prepare(
   const disks = new Map<string, LoopDisk>();
   if (classes.includes("disk-full") || classes.includes("power-cut")) {
     await createDiskFolder(slot, join(directory, "disks"));
-    for (const name of ["controller-201", "controller-202", "controller-203", "broker-1", "broker-2", "broker-3"]) {
+    const brokers = Array.from({ length: options.brokers }, (_, i) => `broker-${i + 1}`);
+    for (const name of ["controller-201", "controller-202", "controller-203", ...brokers]) {
       const disk = new LoopDisk(slot, join(directory, "disks"), name);
       await disk.create();
       disks.set(name, disk);
@@ -126,11 +127,7 @@ export async function prepare(
     network,
     slot,
     overrides: new Map([
-      ["min.insync.replicas", "2"],
-      ["default.replication.factor", "3"],
-      ["offsets.topic.num.partitions", "6"],
-      ["transaction.state.log.num.partitions", "6"],
-      ["moldau.durability", options.durability === "fsync" ? "fsync" : "buffer"],
+      ...settingsOf(options.durability),
       ...(noNamespaces === undefined && !hasCertificates ? [["moldau.cluster.insecure", "true"] as const] : []),
       ...options.overrides.map((item): [string, string] => {
         const at = item.indexOf("=");
@@ -147,6 +144,7 @@ export async function prepare(
       return preload === "" ? {} : Object.assign({}, ...environments, { LD_PRELOAD: preload });
     },
     diskOf: (name) => disks.get(name),
+    brokers: options.brokers,
     gateways: options.clients === undefined ? 2 : 4,
     say,
   };
@@ -167,6 +165,17 @@ export async function prepare(
     otherPrograms,
     say,
   };
+}
+
+function settingsOf(durability: Durability): [string, string][] {
+  if (durability === "default") return [];
+  return [
+    ["min.insync.replicas", "2"],
+    ["default.replication.factor", "3"],
+    ["offsets.topic.num.partitions", "6"],
+    ["transaction.state.log.num.partitions", "6"],
+    ["moldau.durability", durability === "fsync" ? "fsync" : "buffer"],
+  ];
 }
 
 const disksFail = (name: string) => /^(broker|controller)-/.test(name);
@@ -200,7 +209,7 @@ export async function startCluster(
   }
   const admin = createAdmin({ bootstrap: cluster.bootstrap, clientId: "chaos" });
   for (const { name, partitions } of topics) {
-    await admin.createTopic({ name, partitions, replicationFactor: 3, configs });
+    await admin.createTopic({ name, partitions, configs });
   }
   await admin.close();
 }

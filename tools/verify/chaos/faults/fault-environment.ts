@@ -6,6 +6,7 @@ import type { LoopDisk } from "./disks";
 import type { FailingCalls } from "./failing-calls";
 import type { Network } from "./network";
 import type { Cluster } from "../cluster/nodes";
+import type { Durability } from "../options";
 
 /** What faults act on. */
 export interface FaultEnvironment {
@@ -16,7 +17,9 @@ export interface FaultEnvironment {
   clocks: ClockSteps | undefined;
   failingCalls: FailingCalls | undefined;
   topics: readonly TopicPlan[];
-  durability: "os" | "fsync";
+  durability: Durability;
+  /** The broker that has lost power last. */
+  lastPowerLoss?: string;
   random: SeededRandom;
   /** What a fault has found wrong while it was in force. Any entry fails the run. */
   problems: string[];

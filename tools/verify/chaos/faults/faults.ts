@@ -10,7 +10,7 @@ import { blackOut, unmountVolumes } from "./outages";
 import type { Cluster, Node } from "../cluster/nodes";
 import { describe, type Fault, type Target } from "./schedule";
 
-/** With durability=os: how long to wait for all replicas to be in sync before a power cut. */
+/** Without durability=fsync: how long to wait for all replicas to be in sync before a power cut. */
 const inSyncTimeoutMs = 30_000;
 /** A lookup of a leader that takes longer falls back to a random node. */
 const lookupTimeoutMs = 2_000;
@@ -112,10 +112,15 @@ async function failCalls(
 /** Processes are paused first, so that none runs between the loss of its unsynced data and its kill. */
 async function cutPower(env: FaultEnvironment, nodes: readonly Node[]): Promise<Heal> {
   const storing = nodes.filter(({ name }) => env.disks.has(name));
-  if (env.durability === "os" && storing.some(({ role }) => role === "broker") && !(await inSync(env))) {
-    env.say("fault skipped: a replica is not in sync, so that a power cut could lose records with durability=os");
+  const broker = storing.find(({ role }) => role === "broker")?.name;
+  // The default settings tolerate the power failure of one machine in any state of the partitions.
+  const isTolerated =
+    env.durability === "fsync" || (env.durability === "default" && (env.lastPowerLoss ?? broker) === broker);
+  if (broker !== undefined && !isTolerated && !(await inSync(env))) {
+    env.say("fault skipped: a replica is not in sync, so that a power cut could lose records without durability=fsync");
     return () => Promise.resolve();
   }
+  if (broker !== undefined) env.lastPowerLoss = broker;
   for (const node of storing) node.pause();
   for (const node of storing) await env.disks.get(node.name)!.cutPower();
   await Promise.all(storing.map((node) => node.kill()));

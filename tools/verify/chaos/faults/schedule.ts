@@ -1,6 +1,6 @@
 // Derives the schedule of faults from a seed. Targets such as "the leader" are resolved when the fault begins.
 import { SeededRandom } from "@moldau/base";
-import { type FaultClass, outageClasses } from "../options";
+import { type Durability, type FaultClass, outageClasses } from "../options";
 import { between, shuffle } from "../cluster/random";
 
 export type RoleName = "controller" | "broker" | "coordinator" | "gateway";
@@ -45,8 +45,8 @@ export interface ScheduleOptions {
   nodes: readonly string[];
   /** Partitions over all topics of the run. */
   partitions: number;
-  /** With `os` only one storage node at a time may lose power: acknowledged records may exist only in the replicas' memory. */
-  durability: "os" | "fsync";
+  /** Without `fsync`, only one storage node at a time may lose power: acknowledged records may exist only in the replicas' memory. */
+  durability: Durability;
 }
 
 /** Time between the beginnings of two slots. */
@@ -163,7 +163,7 @@ function storageTarget(options: ScheduleOptions, random: SeededRandom): Target {
 }
 
 function powerTargets(options: ScheduleOptions, random: SeededRandom): Target[] {
-  if (options.durability === "os" || random.chance(0.5)) return [storageTarget(options, random)];
+  if (options.durability !== "fsync" || random.chance(0.5)) return [storageTarget(options, random)];
   if (random.chance(0.5)) return [random.pick(["all:broker", "all:broker", "all:controller", "all"])];
   return shuffle(random, storageNodes(options)).slice(0, 3);
 }

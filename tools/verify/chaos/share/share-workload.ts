@@ -17,7 +17,7 @@ const isolationOf = ({ transactions }: Run) => (transactions ? "read_committed" 
 export async function createShareGroup(run: Run): Promise<void> {
   await using admin = createAdmin({ bootstrap: run.cluster.bootstrap, clientId: "chaos" });
   const configs = { "errors.deadletterqueue.group.enable": "true" };
-  await admin.createTopic({ name: DEAD_LETTER_TOPIC, partitions: 1, replicationFactor: 3, configs });
+  await admin.createTopic({ name: DEAD_LETTER_TOPIC, partitions: 1, configs });
   await admin.alterConfigs(
     { type: "group", name: SHARE_GROUP },
     {

@@ -36,9 +36,7 @@ export async function administrator(): Promise<void> {
   for (let at = 0; !life.stopping; at++) {
     const topic = nameOf(at);
     const value = String(600_000_000 + at);
-    const made = await change({ what: "create", topic }, () =>
-      admin.createTopic({ name: topic, partitions: 1, replicationFactor: 3 }),
-    );
+    const made = await change({ what: "create", topic }, () => admin.createTopic({ name: topic, partitions: 1 }));
     if (made) {
       await change({ what: "config", topic, value }, () =>
         admin.alterConfigs({ type: "topic", name: topic }, { [configKey]: value }),

@@ -2,12 +2,14 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { createAdmin } from "@moldau/client";
 import { ReferenceCluster } from "../../../support/apache-kafka/reference.mjs";
 import { Cluster, shapes } from "../cluster.mjs";
 import { play } from "./play.mjs";
 
 /** The same configuration for both clusters: three brokers in one process, small, without delays. */
 const config = {
+  "default.replication.factor": "1",
   "offsets.topic.num.partitions": "2",
   "offsets.topic.replication.factor": "1",
   "transaction.state.log.num.partitions": "2",
@@ -21,6 +23,12 @@ const config = {
   "authorizer.class.name": "org.apache.kafka.metadata.authorizer.StandardAuthorizer",
   "super.users": "User:ANONYMOUS",
 };
+
+/** Kafka stores this value for all brokers when a cluster is created, and the tools print it. */
+export async function storeKafkasMinIsr(bootstrap) {
+  await using admin = createAdmin({ bootstrap });
+  await admin.alterConfigs({ type: "broker", name: "" }, { "min.insync.replicas": "1" });
+}
 
 /** Runs the steps with `runner`, which is closed at the end, against Moldau or Apache Kafka. */
 export async function playTools({ against, port, steps, runner, say }) {
@@ -39,6 +47,7 @@ export async function playTools({ against, port, steps, runner, say }) {
         );
   try {
     await cluster.start();
+    await storeKafkasMinIsr(cluster.bootstrap.split(","));
     return await play(steps, {
       runner,
       bootstrap: cluster.bootstrap,

@@ -8,6 +8,7 @@ import { startCluster } from "@moldau/testkit";
 import { compareWithGoldens, comparisons } from "./compare.mjs";
 import { start } from "./twins-in-process.mjs";
 import { play, script } from "./play.mjs";
+import { storeKafkasMinIsr } from "./play-tools.mjs";
 import { printToolTable } from "./table.mjs";
 
 let cluster;
@@ -19,6 +20,7 @@ beforeAll(async () => {
     // The tools list all topics before there is a group.
     offsetsTopic: false,
     config: {
+      "default.replication.factor": "1",
       "offsets.topic.num.partitions": "2",
       "offsets.topic.replication.factor": "1",
       "transaction.state.log.num.partitions": "2",
@@ -28,6 +30,7 @@ beforeAll(async () => {
       "super.users": "User:ANONYMOUS",
     },
   });
+  await storeKafkasMinIsr(cluster.bootstrap);
 }, 120_000);
 
 afterAll(async () => {

@@ -55,7 +55,7 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
   await visit("schema", "schemas/payments-value", "Including tax");
   await visit("nodes", "nodes", "active controller");
   await visit("node", "nodes/2", "log.dirs");
-  await visit("balancer", "balancer", "mode: advise");
+  await visit("balancer", "balancer", "mode: repair");
   await visit("configuration", "configuration", "log.dirs");
   await visit("quotas", "quotas", "5 MB/s");
   await visit("tenants", "tenants", /^No tenants/);

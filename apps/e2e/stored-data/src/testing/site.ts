@@ -33,6 +33,8 @@ const INT_MAX = 2 ** 31 - 1;
 
 /** Nothing expires or is compacted, however old the data is. */
 const CONFIG = {
+  // Earlier releases have stored this value by themselves. It stays only while the configuration has it.
+  "min.insync.replicas": "1",
   "log.retention.ms": -1,
   "log.retention.check.interval.ms": INT_MAX,
   "log.cleaner.enable": false,

@@ -45,7 +45,7 @@ export class OwnershipTopic implements OwnershipStore {
     for (let replicationFactor = Math.min(3, await brokerCount(this.admin)); ; replicationFactor--) {
       try {
         return await this.admin
-          .createTopic({ name: topic, partitions: 1, replicationFactor, configs })
+          .createTopic({ name: topic, partitions: 1, replicationFactor, prefersDefaultFactor: true, configs })
           .catch(ignoring(KafkaError.TOPIC_ALREADY_EXISTS));
       } catch (error) {
         if (replicationFactor <= 1 || !hasCode(error, KafkaError.INVALID_REPLICATION_FACTOR)) throw error;

@@ -6,7 +6,7 @@ const dynamic = { mode: "cluster-wide" } as const;
 export const balancerRows = {
   "moldau.balancer.mode": {
     type: "string",
-    default: "advise",
+    default: "repair",
     documentation:
       "advise only proposes moves. repair replaces lost replicas, spreads replicas over racks and relieves full disks. full also evens out replicas and traffic.",
     ...dynamic,

@@ -108,7 +108,7 @@ export const brokerGroupRows = {
   "offsets.topic.replication.factor": {
     type: "short",
     default: 3,
-    documentation: "Replicas of __consumer_offsets.",
+    documentation: "Replicas of __consumer_offsets. If it is not set, they grow with the cluster, up to three.",
     ...high,
     min: 1,
   },
@@ -187,14 +187,15 @@ export const brokerGroupRows = {
   "transaction.state.log.replication.factor": {
     type: "short",
     default: 3,
-    documentation: "Replicas of __transaction_state.",
+    documentation: "Replicas of __transaction_state. If it is not set, they grow with the cluster, up to three.",
     ...high,
     min: 1,
   },
   "transaction.state.log.min.isr": {
     type: "int",
     default: 2,
-    documentation: "min.insync.replicas of __transaction_state.",
+    documentation:
+      "min.insync.replicas of __transaction_state. If neither this key nor the replication factor is set, the cluster's default applies.",
     ...high,
     min: 1,
   },

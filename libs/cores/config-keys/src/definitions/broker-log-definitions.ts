@@ -23,8 +23,10 @@ export const brokerLogRows = {
   "num.partitions": { type: "int", default: 1, documentation: "Default number of partitions for new topics.", min: 1 },
   "default.replication.factor": {
     type: "int",
-    default: 1,
-    documentation: "Default replication factor for new topics.",
+    default: 3,
+    documentation:
+      "Default replication factor for new topics. " +
+      "If it is not set, a cluster with fewer than three brokers gives a topic one replica on each, and adds replicas as brokers join.",
     min: 1,
   },
   "log.dir": { type: "list", default: ["data"], documentation: "The log directory, if log.dirs is not set.", ...high },
@@ -108,7 +110,9 @@ export const brokerLogRows = {
   "min.insync.replicas": {
     type: "int",
     default: 1,
-    documentation: "Default minimum number of in-sync replicas for a write with acks=all.",
+    documentation:
+      "Default minimum number of in-sync replicas for a write with acks=all. " +
+      "If it is not set, the minimum is 2 for partitions with three or more replicas.",
     ...dynamic,
     ...high,
     min: 1,

@@ -56,11 +56,12 @@ export const deploymentRows = {
   },
   "moldau.ready.isr.timeout.ms": {
     type: "long",
-    default: 0,
+    default: 3_600_000,
     documentation:
       "How long after registration a broker's /readyz waits for its replicas to be in sync, so that it can gate a rolling restart; " +
-      "0 disables the wait, -1 removes the limit.",
+      "-1 removes the limit.",
     min: -1,
+    check: (value) => (Number(value) === 0 ? "must be positive, or -1 for no limit" : undefined),
   },
   "moldau.controller.initial.users": {
     type: "password",

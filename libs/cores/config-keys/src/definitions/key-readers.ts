@@ -33,6 +33,10 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     { roles: ["controller"], partly: { roles: ["gateway"], effect: "applies to automatically created topics" } },
   ],
   [
+    /^(offsets\.topic|transaction\.state\.log|share\.coordinator\.state\.topic)\.replication\.factor$/,
+    { roles: ["gateway"], partly: { roles: ["controller"], effect: "keeps the existing topic from gaining replicas" } },
+  ],
+  [
     /^offsets\.topic\.num\.partitions$/,
     { roles: ["gateway"], partly: { roles: ["coordinator"], effect: "applies until the offsets topic exists" } },
   ],
@@ -51,7 +55,7 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
   [/^group\.share\.max\.share\.sessions$/, { roles: ["gateway"] }],
   [/^group\.(share|streams)\.(min\.|max\.(?!size$))/, { roles: ["controller"] }],
   [/^group\.share\.(delivery|partition|record)\./, { roles: ["broker"] }],
-  [/^share\.coordinator\.state\.topic\.(num|replication|min|segment)\./, { roles: ["gateway"] }],
+  [/^share\.coordinator\.state\.topic\.(num|min|segment)\./, { roles: ["gateway"] }],
   [/^errors\.deadletterqueue\.auto\./, { roles: ["gateway"] }],
   [/^errors\.deadletterqueue\./, { roles: ["broker", "gateway"] }],
   [/^share\.coordinator\./, { roles: ["coordinator"] }],
@@ -72,10 +76,8 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "leader.imbalance.",
     "metadata.log.",
     "moldau.balancer.",
-    "moldau.compare.",
     "moldau.controller.",
     "moldau.election.",
-    "moldau.state.topic.",
     "unclean.",
   ),
   ...only(
@@ -96,7 +98,6 @@ const readers: readonly (readonly [RegExp, KeyReaders])[] = [
     "moldau.quota.",
     "moldau.request.",
     "moldau.tls.",
-    "offsets.topic.replication.",
     "offsets.topic.segment.",
     "queued.",
     "quota.",

@@ -62,32 +62,18 @@ export const moldauRows = {
   },
   "moldau.durability": {
     type: "string",
-    default: "buffer",
+    default: "auto",
     documentation:
-      "When an append counts as written: " +
-      "once it is in the page cache (buffer, as in Kafka), or once it is flushed to disk (fsync).",
+      "When records are synced to disk before they are acknowledged: " +
+      "while a partition has no in-sync replica on another machine (auto), never (buffer, as in Kafka), or always (fsync).",
     ...high,
-    values: ["buffer", "fsync"],
+    values: ["auto", "buffer", "fsync"],
   },
   "moldau.dynamic.config.ignore": {
     type: "list",
     default: [],
     documentation:
       "Keys whose stored dynamic values this node ignores, so that the node can start and the values can be deleted.",
-  },
-  "moldau.compare.replicas.after.kill": {
-    type: "boolean",
-    default: true,
-    documentation:
-      "Whether the replica of a killed broker is compared with the others before it leads. " +
-      "If false, it leads without them unless it shows a sign of loss, so a disk that was reverted to a snapshot can override complete replicas.",
-  },
-  "moldau.state.topic.replication.factor": {
-    type: "int",
-    documentation:
-      "Default replication factor for the state topics of queries and streams applications, whose names end in -changelog or -repartition. " +
-      "If it is not set, default.replication.factor applies.",
-    min: 1,
   },
   "moldau.election.witnesses": {
     type: "int",

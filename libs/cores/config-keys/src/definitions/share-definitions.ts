@@ -150,7 +150,7 @@ export const shareBrokerRows = {
     type: "short",
     default: 2,
     documentation:
-      "min.insync.replicas of __share_group_state. If it is not set, it is at most the topic's replication factor.",
+      "min.insync.replicas of __share_group_state. If neither this key nor a replication factor is set, the cluster's default applies.",
     ...high,
   },
   "share.coordinator.state.topic.segment.bytes": {

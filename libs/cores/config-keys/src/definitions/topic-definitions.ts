@@ -160,7 +160,9 @@ export const topicRows = {
   "min.insync.replicas": {
     type: "int",
     default: 1,
-    documentation: "Minimum number of in-sync replicas for a write with acks=all; with fewer, the write is rejected.",
+    documentation:
+      "Minimum number of in-sync replicas for a write with acks=all; with fewer, the write is rejected. " +
+      "If it is not set anywhere, the minimum is 2 for partitions with three or more replicas.",
     min: 1,
     synonyms: same("min.insync.replicas"),
   },

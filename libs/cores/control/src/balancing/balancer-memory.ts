@@ -17,7 +17,9 @@ import {
   type OwnMove,
   ownMovesOf,
   partitionKey,
+  storedDocuments,
 } from "@moldau/metadata";
+import { type ReplicationSettings, wantedReplicas } from "../topics/default-replication";
 import { ClusterLoad } from "./cluster-load";
 import { isOwnReassignment } from "./execute-plan";
 
@@ -82,6 +84,7 @@ export class BalancerMemory {
   constructor(
     image: MetadataImage,
     private readonly startMs: number,
+    private readonly replication: ReplicationSettings = {},
   ) {
     this.noteBrokers(image, startMs);
   }
@@ -153,6 +156,8 @@ export class BalancerMemory {
       isRecovering: nowMs - this.outageEndMs < settleMs,
     };
     const states = brokers.map(({ state, areFailuresFinal }) => [state, areFailuresFinal]);
+    // These documents change which topics grow, although the topics stay the same.
+    const growth = [storedDocuments.replication.values(image), storedDocuments.topicPolicies.values(image)];
     const values = JSON.stringify([settings, states, draining, evening, timers, this.expired, this.load.version]);
     return {
       brokers,
@@ -160,7 +165,7 @@ export class BalancerMemory {
       draining: new Set(draining),
       evening: new Set(evening),
       departures: new Map([...this.departures.entries].map(([key, { value }]) => [key, value])),
-      version: [image.brokers, image.topicsById, ownMovesOf(image), values],
+      version: [image.brokers, image.topicsById, ownMovesOf(image), ...growth, values],
       ...timers,
     };
   }
@@ -194,7 +199,10 @@ export class BalancerMemory {
     const { copies } = this.load;
     const needsKeys =
       ownMoves.size + copies.size > 0 || Object.values(this.moved).some(({ entries }) => entries.size > 0);
-    for (const { id: topicId, name: topic, partitions } of image.topicsById.values()) {
+    const wantedOf = wantedReplicas(image, this.replication);
+    for (const described of image.topicsById.values()) {
+      const { id: topicId, name: topic, partitions } = described;
+      const replicasWanted = wantedOf(described);
       for (const each of partitions) {
         const { partition, replicas, adding, removing, isr, leader, directories } = each;
         const key = needsKeys ? partitionKey({ topicId, partition }) : "";
@@ -211,6 +219,7 @@ export class BalancerMemory {
           isr,
           leader,
           directories,
+          replicasWanted,
           failed: isWhole ? NONE : replicas.filter((id) => !hasOnlineDirectory(image, each, id)),
           // Leaders do not report empty partitions, so the size is 0 if the leader has responded, and otherwise unknown.
           bytes: load?.bytes ?? (this.load.directoriesOf(leader) && 0),

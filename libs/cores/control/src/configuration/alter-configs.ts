@@ -3,7 +3,7 @@ import { applyRecords, ConfigResourceType, type MetadataImage, type MetadataReco
 import type { PolicyCheck } from "@moldau/policies";
 import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from "@moldau/protocol";
 import { type ApiError, apiError, type Decision, noError, policyViolation, WrittenRecords } from "../decision";
-import { elrAfterMinIsrChange, MIN_ISR } from "../replicas/eligible-replicas";
+import { elrAfterMinIsrChange, explicitMinIsrRecord, MIN_ISR } from "../replicas/eligible-replicas";
 import { type ControlSettings, elrEnabled } from "./settings";
 
 type ConfigSettings = Pick<ControlSettings, "configRules" | "topicDefaults">;
@@ -119,7 +119,7 @@ function nullValue(name: string): ApiError {
  * Does what both APIs share. `next` computes a resource's complete new configuration from its current one. That is validated
  * and checked against the topic policies, and its differences become records.
  */
-function* alter<C>(
+function* alter<C extends { readonly name: string }>(
   image: MetadataImage,
   settings: ConfigSettings,
   request: {
@@ -177,6 +177,9 @@ function* alter<C>(
         changes.push(record("ConfigRecord", { resourceType, resourceName, name, value }));
       }
     }
+    const isClusterDefault = resourceType === ConfigResourceType.BROKER && resourceName === "";
+    if (isClusterDefault && values.has(MIN_ISR) && resource.configs.some(({ name }) => name === MIN_ISR))
+      changes.push(explicitMinIsrRecord());
     return resultOf(written.add(changes) ?? noError);
   }
 }

@@ -6,18 +6,16 @@ import type { ApiError } from "../decision";
 export interface ControlSettings {
   /** num.partitions */
   readonly defaultPartitions: number;
-  /** default.replication.factor */
-  readonly defaultReplicationFactor: number;
-  /** moldau.state.topic.replication.factor */
-  readonly stateTopicReplicationFactor?: number;
+  /** default.replication.factor. Absent if it is not configured. */
+  readonly defaultReplicationFactor?: number | undefined;
+  /** The coordinators' internal topics whose replication factors are configured. */
+  readonly fixedInternalTopics?: readonly string[];
   /** delete.topic.enable */
   readonly deleteTopicEnabled: boolean;
   /** How long a deleted topic stays in the bucket, unless a dynamic setting overrides it. Absent if it is not configured. */
   readonly deletedTopicRetentionMs?: number;
   /** broker.session.timeout.ms */
   readonly sessionTimeoutMs: number;
-  /** The opposite of moldau.compare.replicas.after.kill. */
-  readonly trustsKilledReplicas?: boolean;
   /** moldau.election.witnesses, unless a dynamic setting overrides it. Absent if it is not configured. */
   readonly electionWitnesses?: number;
   /** The defaults for topics in this controller's own configuration, by topic key. */
@@ -59,14 +57,14 @@ export function topicConfig(
   );
 }
 
-/** The configured min.insync.replicas of a topic. The effective value is at most the replication factor: see `changePartition`. */
+/** The min.insync.replicas of a topic, if it is configured. The effective value depends on the replicas: see `effectiveMinIsr`. */
 export function configuredMinIsr(
   image: MetadataImage,
   settings: Pick<ControlSettings, "topicDefaults">,
   topic: string,
-): number {
-  const configured = Number(topicConfig(image, settings, topic, "min.insync.replicas") ?? 1);
-  return Number.isInteger(configured) ? Math.max(1, configured) : 1;
+): number | undefined {
+  const configured = Number(topicConfig(image, settings, topic, "min.insync.replicas"));
+  return Number.isInteger(configured) ? configured : undefined;
 }
 
 export function uncleanElectionEnabled(

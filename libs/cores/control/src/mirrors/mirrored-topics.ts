@@ -8,7 +8,7 @@
  * are copied to a new "saved" topic, which passes through the states above. The frozen topic is then truncated and moves to
  * copying, or is replaced by a new one.
  */
-import { atOnce, KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
+import { atOnce, DEFAULT_REPLICAS, KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   applyRecords,
   ConfigResourceType,
@@ -19,7 +19,7 @@ import {
   formerIdsOf,
   formerIdsRecord,
   handoverRecord,
-  hasRole,
+  brokerCountOf,
   isReadOnly,
   type MetadataImage,
   type MetadataRecord,
@@ -220,11 +220,11 @@ function newTopic(
   { formerIds, ...origin }: Pick<MirroredTopic, "sourceTopicId" | "savedFrom"> & { formerIds?: Uuid[] | undefined },
 ): MirrorOutcome {
   const { image, settings, nowMs } = context;
-  const brokers = [...image.brokers.values()].filter((node) => hasRole(node, "broker")).length;
+  const ofSource = Math.min(replicationFactor, brokerCountOf(image));
   const wanted = {
     name,
     numPartitions: leaderEpochs.length,
-    replicationFactor: Math.max(settings.defaultReplicationFactor, Math.min(replicationFactor, brokers)),
+    replicationFactor: ofSource > (settings.defaultReplicationFactor ?? DEFAULT_REPLICAS) ? ofSource : -1,
     assignments: [],
     configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
   };

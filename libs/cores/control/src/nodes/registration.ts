@@ -31,7 +31,7 @@ const knownRoles: ReadonlySet<string> = new Set(["broker", "coordinator", "gatew
  */
 export function* registerNodeInSteps(
   image: MetadataImage,
-  settings: Pick<ControlSettings, "topicDefaults" | "trustsKilledReplicas">,
+  settings: Pick<ControlSettings, "topicDefaults">,
   sessions: NodeSessions,
   request: RegistrationRequest,
   nowMs: number,

@@ -1,4 +1,4 @@
-import { assert, NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
+import { assert, effectiveMinIsr, NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   LeaderRecoveryState,
   type MetadataRecord,
@@ -23,8 +23,8 @@ export interface PartitionChange {
   readonly isAcceptableLeader: (nodeId: NodeId) => boolean;
   /** Whether a replica should lead only if no other eligible one can, because its disk is full or its log is damaged. */
   readonly isDemoted?: (nodeId: NodeId) => boolean;
-  /** The configured min.insync.replicas. The effective value is at most the number of replicas that are not being added. */
-  readonly minIsr: number;
+  /** min.insync.replicas, if it is configured. */
+  readonly minIsr: number | undefined;
   readonly elrEnabled: boolean;
   readonly election?: Election;
   /** The requested ISR; the current one if absent. */
@@ -172,7 +172,7 @@ function completeReplicas({ partition, returned }: PartitionChange): NodeId[] {
 
 /** Whether the ISR is large enough for the high watermark to advance. */
 function canCommit({ minIsr }: PartitionChange, { isr, replicas, adding }: Target): boolean {
-  return isr.length >= Math.max(1, Math.min(minIsr, replicas.length - adding.length));
+  return isr.length >= effectiveMinIsr(minIsr, replicas.length - adding.length);
 }
 
 function isDistrusted({ uncleanShutdown = [], unverified }: PartitionChange, nodeId: NodeId): boolean {

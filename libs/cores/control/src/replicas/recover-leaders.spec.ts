@@ -115,7 +115,7 @@ describe.each([
   function start(
     nodeId: NodeId,
     after: "clean stop" | "kill" | "power failure",
-    more?: Partial<RegistrationRequest> & { trustsKilledReplicas?: boolean },
+    more?: Partial<RegistrationRequest>,
   ): void {
     const former = world.image.brokers.get(nodeId);
     const request = {
@@ -129,7 +129,7 @@ describe.each([
       previousIncarnationIds: after === "kill" ? [former!.incarnationId] : [],
       ...more,
     };
-    world.decide(registerNode(world.image, { ...world.settings, ...more }, new NodeSessions(1), request, 0));
+    world.decide(registerNode(world.image, world.settings, new NodeSessions(1), request, 0));
     world.unfence(nodeId);
   }
 
@@ -367,10 +367,5 @@ describe.each([
     acceptTwoWitnesses();
     for (const nodeId of [2, 3]) start(nodeId, "kill");
     expect(recover(surveyOf(logOf(2, "0"), logOf(3, "0")))).toBe(minIsr === 3 ? "2" : "waits for 1");
-  });
-
-  it("a killed replica is trusted if the comparison is turned off", () => {
-    start(1, "kill", { trustsKilledReplicas: true });
-    expect(outcome()).toBe("1");
   });
 });

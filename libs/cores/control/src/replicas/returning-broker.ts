@@ -35,7 +35,7 @@ export interface DiskFindings {
   readonly hasCopiedDirs?: boolean | undefined;
 }
 
-type Settings = Pick<ControlSettings, "topicDefaults" | "trustsKilledReplicas">;
+type Settings = Pick<ControlSettings, "topicDefaults">;
 
 /** The records for the replicas of a broker whose incarnation `former` is replaced. */
 export function* replicasAfterRestartInSteps(
@@ -52,7 +52,7 @@ export function* replicasAfterRestartInSteps(
   const keepsWrites = previousNodeEpoch === former.epoch || previousIncarnationIds.includes(former.incarnationId);
   // Only a killed broker leaves the ids of its incarnations on its disks.
   const wasKilled = previousIncarnationIds.length > 0;
-  const stateIfNotLost = wasKilled && !settings.trustsKilledReplicas ? "unverified" : "intact";
+  const stateIfNotLost = wasKilled ? "unverified" : "intact";
   const missingDirectoryOf = ({ replicas, directories }: PartitionImage): Uuid | undefined => {
     const directory = directories[replicas.indexOf(nodeId)] ?? ZERO_UUID;
     return (directory === ZERO_UUID ? former.logDirs : [directory]).find((id) => !logDirs.includes(id));

@@ -1,5 +1,6 @@
 import {
   atOnce,
+  DEFAULT_REPLICAS,
   KafkaError,
   type NodeId,
   type Random,
@@ -8,7 +9,15 @@ import {
   type Uuid,
   ZERO_UUID,
 } from "@moldau/base";
-import { ConfigResourceType, isBrokerFull, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import {
+  automaticFactorOf,
+  ConfigResourceType,
+  growingRecord,
+  isBrokerFull,
+  type MetadataImage,
+  type MetadataRecord,
+  record,
+} from "@moldau/metadata";
 import type { PolicyCheck, TopicSize } from "@moldau/policies";
 import type {
   CreateTopicsRequest,
@@ -29,7 +38,7 @@ import {
 } from "../decision";
 import { isActiveBroker, onlyDirectory } from "../replicas/leadership";
 import { AclOperation } from "@moldau/security";
-import { hasStateTopicName } from "@moldau/extensions";
+import { configuredFactorOf } from "./default-replication";
 import { type MayUseTopic, mayUseAnyTopic } from "./topic-authorization";
 import { placeReplicas } from "./placement";
 import type { ControlSettings, NewUuid } from "../configuration/settings";
@@ -156,7 +165,10 @@ function* createTopic(
   // Checked before the replicas are placed, since one request could cause that work for thousands of topics.
   const size = sizeOf(context, request);
   const { partitions } = size;
-  if (1 + partitions + configs.values.size > recordsMax) {
+  const isDefault = request.assignments.length === 0 && request.replicationFactor === -1;
+  const grows =
+    isDefault && size.replicationFactor < DEFAULT_REPLICAS && configuredFactorOf(context.settings, name) === undefined;
+  if (1 + partitions + configs.values.size + Number(grows) > recordsMax) {
     const message = `Excessively large number of partitions per request: ${partitions} more, at most ${RECORDS_PER_REQUEST_MAX} records.`;
     return { error: apiError(KafkaError.POLICY_VIOLATION, message) };
   }
@@ -181,6 +193,7 @@ function* createTopic(
       record("ConfigRecord", { resourceType: ConfigResourceType.TOPIC, resourceName: name, name: key, value }),
     );
   }
+  if (grows) records.push(growingRecord(topicId));
   const topic: CreatedTopic = {
     name,
     ...noError,
@@ -263,12 +276,14 @@ function validConfigs(
 }
 
 /** Replaces -1 by the default, within the bounds of the policies. */
-function sizeOf({ settings, policies }: CreateTopicsContext, request: CreateTopicsRequestCreatableTopic): TopicSize {
+function sizeOf(
+  { image, settings, policies }: CreateTopicsContext,
+  request: CreateTopicsRequestCreatableTopic,
+): TopicSize {
   const { name, assignments, numPartitions, replicationFactor } = request;
   if (assignments.length > 0) return { partitions: assignments.length, replicationFactor };
   const bounded = (rule: keyof TopicSize, size: number) => policies?.defaultSize(name, rule, size) ?? size;
-  const ofState = hasStateTopicName(name) ? settings.stateTopicReplicationFactor : undefined;
-  const defaultFactor = ofState ?? settings.defaultReplicationFactor;
+  const defaultFactor = configuredFactorOf(settings, name) ?? automaticFactorOf(image);
   return {
     partitions: numPartitions === -1 ? bounded("partitions", settings.defaultPartitions) : numPartitions,
     replicationFactor: replicationFactor === -1 ? bounded("replicationFactor", defaultFactor) : replicationFactor,

@@ -1,5 +1,5 @@
 import { atOnce, KafkaError, type Steps, type Uuid, ZERO_UUID } from "@moldau/base";
-import { forgetMirroredTopic, type MetadataImage, type MetadataRecord, record } from "@moldau/metadata";
+import { forgetMirroredTopic, type MetadataImage, type MetadataRecord, record, stopGrowing } from "@moldau/metadata";
 import type { DeleteTopicsRequest } from "@moldau/protocol";
 import { type AdmitPartitions, type ApiError, apiError, type Decision, noError, quotaExceeded } from "../decision";
 import { AclOperation } from "@moldau/security";
@@ -102,6 +102,7 @@ export function* deleteTopicsInSteps(
     if (!admit(topic.partitions.length)) return { name: topic.name, topicId: topic.id, ...quotaExceeded };
     for (const each of forgetMirroredTopic(image, topic.id)) records.push(each);
     for (const each of forgetRecordLosses(image, topic)) records.push(each);
+    for (const each of stopGrowing(image, topic.id)) records.push(each);
     for (const each of offerRemovalsOf(image, topic.name)) records.push(each);
     records.push(record("RemoveTopicRecord", { topicId: topic.id }));
     return { name: topic.name, topicId: topic.id, ...noError };

@@ -7,6 +7,7 @@ import {
   ownMovesOf,
   type PartitionImage,
   partitionKey,
+  stopGrowing,
   type TopicImage,
 } from "@moldau/metadata";
 import type { PolicyCheck } from "@moldau/policies";
@@ -47,6 +48,7 @@ export function* alterPartitionReassignmentsInSteps(
 ): Steps<Decision<Reassignments>> {
   const records: MetadataRecord[] = [];
   const seen = new Set<string>();
+  const resized = new Set<string>();
   const responses: { name: string; partitions: ReassignedPartition[] }[] = [];
   for (const topic of request.topics) {
     const partitions: ReassignedPartition[] = [];
@@ -89,6 +91,8 @@ export function* alterPartitionReassignmentsInSteps(
     if (replicas !== null && replicas.length !== factor) {
       const violation = policyViolation(policies?.ofChange(topic, { replicationFactors: [replicas.length] }, [factor]));
       if (violation !== undefined) return answer(violation);
+      if (!resized.has(name)) records.push(...stopGrowing(image, topic.id));
+      resized.add(name);
     }
     const change = reassignmentRecord(image, settings, topic, { partition, ...requested });
     if (change !== undefined) records.push(change);

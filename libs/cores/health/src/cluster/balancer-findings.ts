@@ -29,9 +29,9 @@ export function* balancerFindings(status: BalancerStatus | undefined): Generator
   const repairs = mode === "repair" || mode === "full";
   for (const obstacle of obstacles) {
     const { goal, needsOperator } = obstacle;
-    // An obstacle to a drain is always reported. Others are reported only if the balancer may move replicas by itself.
+    // An obstacle to a drain or to growth is always reported. Others are reported only if the balancer may move replicas by itself.
     const isSerious = needsOperator || goal === "repair";
-    const isReported = goal === "drain" || (repairs && isSerious);
+    const isReported = goal === "drain" || ((repairs || goal === "grow") && isSerious);
     if (!isReported) continue;
     const found = finding("balancer-obstacle", {
       check: checkOf(goal),

@@ -40,6 +40,7 @@ import { clientStages } from "./client-stages";
 import { groupStage } from "./group-stages";
 import { lossFindings } from "./loss-findings";
 import { certificateFindings } from "./process-findings";
+import { replicaFindings } from "./replica-findings";
 import { serviceStages, SQL_GROUP } from "./service-stages";
 import { mark, newStage, type Stage, sumOf } from "./stage";
 import { isReporting, withStoredServices } from "./stored-services";
@@ -130,6 +131,7 @@ export function examinePipeline(
     ...certificates.flatMap((each) => certificateFindings(each).map((found) => ownedBy(found, image, each.groupId))),
     ...nodeFindings(image),
     ...lossFindings(image),
+    ...replicaFindings(image),
     ...restoreFindings(image.topicsByName.keys()),
     ...facts.missing.flatMap(missingFindings).map(named),
   ];

@@ -9,7 +9,7 @@ import {
   WORKLOAD_TITLES,
   type WorkloadRecord,
 } from "@moldau/extensions";
-import { isActive, type MetadataImage } from "@moldau/metadata";
+import { isActive, isGrowing, replicationFactorOf, type MetadataImage } from "@moldau/metadata";
 import { finding, incidentIdOf } from "@moldau/problems";
 import { ownedBy } from "./tenant-findings";
 
@@ -35,21 +35,21 @@ export function workloadFindings(record: WorkloadRecord, image: MetadataImage): 
 }
 
 /**
- * The state topics with too few replicas. A topic that was created while the cluster had fewer brokers never gains replicas.
+ * The state topics with too few replicas. Those that the balancer is about to give more replicas are left out.
  * The wanted number is the declared replication factor, or else the lowest among the inputs, but at most the number of brokers.
  */
-function lackingReplicas(record: WorkloadRecord, { topicsByName, brokers }: MetadataImage) {
+function lackingReplicas(record: WorkloadRecord, image: MetadataImage) {
   if (record.target === "retired" || record.stateTopics.length === 0) return [];
-  const replicasOf = (topic: string) =>
-    topicsByName
-      .get(topic)
-      ?.partitions.reduce((least, { replicas, adding }) => Math.min(least, replicas.length - adding.length), Infinity);
+  const { topicsByName, brokers } = image;
+  const replicasOf = (name: string) =>
+    topicsByName.has(name) ? replicationFactorOf(topicsByName.get(name)!) : undefined;
   const ofInputs = record.inputs.flatMap((topic) => replicasOf(topic) ?? []);
   const wanted = Math.min(
     record.replicationFactor ?? ofInputs.sort((a, b) => a - b)[0] ?? 1,
     [...brokers.values()].filter((node) => isActive(node) && node.roles.includes("broker")).length,
   );
   return record.stateTopics
+    .filter((topic) => topicsByName.has(topic) && !isGrowing(image, topicsByName.get(topic)!.id))
     .map((topic) => ({ topic, wanted, replicas: replicasOf(topic) ?? wanted }))
     .filter(({ replicas }) => replicas < wanted);
 }

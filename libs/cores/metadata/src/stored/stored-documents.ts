@@ -143,6 +143,18 @@ export const storedDocuments = {
     alias: short("alias:*", present),
   }),
 
+  /** The topics that were created without a replication factor, and with fewer replicas than the default, by topic id. */
+  growingTopic: resource(MIRROR, "growing:*", { isGrowing: short("replicas", present) }),
+  /** What the cluster remembers about the origin of its replication settings. */
+  replication: resource(MIRROR, "replication", {
+    /** The min.insync.replicas that the controller has stored for all brokers, or `explicit` once a client has set one. */
+    storedMinIsr: short("min-isr", text),
+    /** Set once the topics of an earlier release have been examined. */
+    hasAdoptedTopics: short("adopted", present),
+    /** The ids of those topics that had fewer replicas than the default, and may have got that number by default. */
+    earlierTopics: long("earlier", json<Uuid[]>(), ONE_ENTRY),
+  }),
+
   /** The tenants, by name. Tenants share a resource, so that one comparison tells whether any has changed. */
   tenants: resource(MIRROR, "tenants", { tenant: short("*", json<StoredTenant>()) }),
   /** The principals that are assigned to a tenant. */

@@ -137,6 +137,14 @@ export const BALANCER_OBSTACLES = {
     cause: "Replicas can fail together, but were moved recently.",
     remedy: "Wait for `moldau.balancer.rest.ms`.",
   },
+  "growth-lacks-space": {
+    level: "blocked",
+    text: ({ limit }: Limit) =>
+      `partitions should gain replicas, but the other brokers' disks would be more than ${limit} full; add disk space`,
+    cause:
+      "Topics without an explicit replication factor should gain replicas, but the other brokers have no room for them.",
+    remedy: "Add disk space.",
+  },
   "spread-lacks-space": {
     level: "blocked",
     text: ({ limit }: Limit) =>

@@ -206,6 +206,16 @@ export const STORAGE_PROBLEMS = {
     alerts: ["MoldauIncidentOpen"],
     page: "concepts/durability.md#hanging-transactions",
   },
+  "topic-lacks-replicas": {
+    checks: ["replication"],
+    level: "warning",
+    text: ({ subject, replicas, wanted }: { subject: string; replicas: number; wanted: number }) =>
+      `topic ${subject} has ${countText(replicas, "replica")}, but new topics get ${wanted}; run \`moldau partition set-replication ${wanted} ${subject}\``,
+    cause:
+      "A topic from before an upgrade or an import has fewer replicas than the default, and does not grow by itself.",
+    remedy:
+      "Run the `moldau partition set-replication` command in the message. To keep such topics as they are, set `default.replication.factor` on the controllers.",
+  },
   "state-topics-lack-replicas": {
     checks: ["replication"],
     level: "warning",

@@ -13,7 +13,6 @@ const READERS: Readonly<Record<string, readonly string[]>> = {
   "sasl.oauthbearer.sub.claim.name": ["gateway"],
   "delegation.token.secret.key": ["gateway", "controller"],
   "moldau.durability": ["broker"],
-  "moldau.compare.replicas.after.kill": ["controller"],
   "moldau.election.witnesses": ["controller"],
 };
 /** The keys that a listener can override, with their SASL mechanisms. */

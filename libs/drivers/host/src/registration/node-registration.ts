@@ -41,6 +41,8 @@ export interface NodeRegistrationOptions {
   previousNodeEpoch?: number;
   /** The earlier starts that ended before they were registered. Like a clean stop, they have lost no data. */
   previousIncarnationIds?: readonly Uuid[];
+  /** min.insync.replicas in a broker's own configuration; 0 if it is not set. */
+  configuredMinIsr?: number;
   /** The logs that have lost records, even if the last stop was clean. */
   lostLogs?: RegisterNodeRequest["lostLogs"];
   hasCopiedDirs?: boolean | undefined;
@@ -358,6 +360,7 @@ class Registration implements NodeRegistration {
         wantShutDown: this.#wantShutDown,
         offlineLogDirs: [...(this.#options.offlineLogDirs?.() ?? [])],
         demotions: this.#options.demotions?.(),
+        configuredMinIsr: this.#options.configuredMinIsr,
         release: { features: [...clusterFeatures].map(([name, { max }]) => ({ name, maxLevel: max })) },
       },
       this.#call(),

@@ -119,6 +119,7 @@ export class HostedPartition {
   #unreported = 0;
   #onReported: (() => void) | undefined;
   #isMoving = false;
+  #isSyncing = false;
   /** The value of `replica.isConfirmingHighWatermark` at the last `settle`. Consumers' reads wait while it is true. */
   #isConfirming = false;
   /** Requests that wait for the low watermark to reach an offset. */
@@ -143,6 +144,7 @@ export class HostedPartition {
       settings: options.settings.partition,
       logStartOffset: options.log.logStartOffset,
       logEndOffset: options.log.logEndOffset,
+      syncedEnd: options.log.recoveryPoint,
       highWatermark: options.log.highWatermark,
     });
     this.snapshots = new ProducerSnapshots(this);
@@ -279,6 +281,27 @@ export class HostedPartition {
     }
     if (effects.wakeReaders || effects.isrShrinks > 0) this.noteLogStarts();
     if (effects.isrChangeDue) this.#host.onIsrChangeDue(this);
+    if (effects.syncDue && !this.#isSyncing) void this.#sync();
+  }
+
+  /** Syncs the written records. Those that are written meanwhile share the next sync, which `replica` then requests. */
+  async #sync(): Promise<void> {
+    this.#isSyncing = true;
+    while (this.#isMoving) await this.whenIdle();
+    const { generation } = this;
+    const endOffset = this.replica.logEndOffset;
+    // A move to another directory waits for the sync, as it does for a write.
+    const markReported = this.noteAppend();
+    try {
+      await this.#log.flushUpTo(endOffset);
+    } catch {
+      // The store has taken the directory offline and reported it. This completes the requests that wait.
+      if (!this.#removed) this.fail();
+    }
+    this.#isSyncing = false;
+    this.replica.onSynced(this.generation === generation ? endOffset : 0, this.#host.nowMs());
+    this.settle();
+    markReported();
   }
 
   /**

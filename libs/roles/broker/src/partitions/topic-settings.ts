@@ -41,6 +41,8 @@ export interface BrokerSettings {
   producerIdExpirationMs: number;
   /** moldau.max.decompressed.batch.bytes: the size of all records of a batch that the broker decompresses. */
   maxDecompressedBatchBytes: number;
+  /** moldau.durability=auto. It cannot change at run time. */
+  syncsWhenAlone?: boolean;
 }
 
 /** The default of max.decompressed.message.bytes: no record that fits into a batch is larger. */
@@ -109,7 +111,8 @@ export function readTopicSettings(given: (key: string) => string | undefined, br
       maxBatchInsideBytes: broker.maxDecompressedBatchBytes,
     },
     partition: {
-      minInsyncReplicas: number("min.insync.replicas", 1),
+      minInsyncReplicas: number("min.insync.replicas", 0) || undefined,
+      syncsWhenAlone: broker.syncsWhenAlone,
       replicaLagTimeMaxMs: broker.replicaLagTimeMaxMs,
       producerIdExpirationMs: broker.producerIdExpirationMs,
     },

@@ -43,12 +43,11 @@ it.each([
   expect(setUp(-1, [partition]).gate.notReady()).toEqual([]);
 });
 
-it("gives up after its limit with one warning, and does not wait at all with 0", () => {
+it("gives up after its limit with one warning", () => {
   const { world, gate } = setUp(1_000, [{}]);
   const at = (nowMs: number) => Object.assign(world, { nowMs }) && gate.notReady().length;
   expect([5_000, 5_999, 6_000, 7_000].map(at)).toEqual([1, 1, 0, 0]);
   expect(world.warnings).toEqual([expect.stringContaining("orders-0")]);
-  expect(setUp(0, [{}]).gate.notReady()).toEqual([]);
 });
 
 it.each([

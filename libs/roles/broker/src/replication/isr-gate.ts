@@ -5,7 +5,7 @@ import type { HostedPartition } from "../partitions/hosted-partition";
 export interface IsrGateOptions {
   readonly nodeId: NodeId;
   readonly clock: Pick<Clock, "monotonicMs">;
-  /** `moldau.ready.isr.timeout.ms`: 0 for no gate, -1 for no limit. */
+  /** `moldau.ready.isr.timeout.ms`: -1 for no limit. */
   readonly timeoutMs: number;
   /** Returns undefined while the metadata are older than this start: those may still list the broker as in sync. */
   image(): Pick<MetadataImage, "partition"> | undefined;
@@ -32,7 +32,7 @@ export class IsrGate {
    */
   notReady({ inSync = false } = {}): string[] {
     const { clock, timeoutMs, warn } = this.options;
-    if (timeoutMs === 0 || (this.#hasOpened && !inSync)) return [];
+    if (this.#hasOpened && !inSync) return [];
     const image = this.options.image();
     if (image === undefined) return ["waiting for its own registration in the metadata"];
     const behind = this.#behind(image);

@@ -155,6 +155,9 @@ export class TestCluster {
       "log.dirs": directories.join(","),
       listeners: `PLAINTEXT://127.0.0.1:${9000 + nodeId},RPC://127.0.0.1:${9100 + nodeId}`,
       "replica.fetch.wait.max.ms": "200",
+      "moldau.durability": "buffer",
+      // Tests decide when a replica joins the ISR.
+      "moldau.ready.isr.timeout.ms": "1",
       ...this.#config,
       ...this.#configOf(nodeId),
     };

@@ -164,8 +164,7 @@ export class Tiering {
       const image = imageOf(hosted);
       if (!image) return [];
       const isNeeded =
-        isLastLeader(nodeId, image) ||
-        (isAhead(hosted) && isStalled(image, hosted.settings.partition.minInsyncReplicas));
+        isLastLeader(nodeId, image) || (isAhead(hosted) && isStalled(image, hosted.replica.effectiveMinIsr));
       return isNeeded ? (this.#lastTask(hosted, image.leaderEpoch) ?? []) : [];
     });
     const { uploadMs: timeoutMs, lastUploadMs } = deadline.times;

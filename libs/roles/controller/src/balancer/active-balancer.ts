@@ -16,6 +16,7 @@ import {
   type ControlSettings,
   decommissionBroker,
   executePlan,
+  hasTopicsToGrow,
   isReassigning,
   type MoveEvent,
   MoveProgress,
@@ -95,10 +96,10 @@ export class ActiveBalancer {
     private readonly counters: BalancerCounters,
   ) {
     this.config = new DynamicConfig(context.config.atStart);
-    this.memory = new BalancerMemory(parts.metadata.image, this.nowMs);
+    this.memory = new BalancerMemory(parts.metadata.image, this.nowMs, parts.settings);
     this.progress = new MoveProgress(this.memory.load);
     this.brokers = new BrokerCalls(context);
-    this.schedule(this.hasWork ? BUSY_MS : this.settings.intervalMs);
+    this.schedule(this.hasWork || this.mayGrow ? BUSY_MS : this.settings.intervalMs);
   }
 
   stop(): void {
@@ -113,7 +114,7 @@ export class ActiveBalancer {
 
   onChange({ before, after, nodes, topics }: MetadataDelta): void {
     if (nodes.size > 0) this.memory.noteBrokers(after, this.nowMs);
-    if (nodes.size > 0 && cordonedBrokers(after).length > 0) this.wake();
+    if (nodes.size > 0 && (cordonedBrokers(after).length > 0 || this.mayGrow)) this.wake();
     for (const { id: topicId, kind, partitions } of topics.values()) {
       if (kind === "deleted") this.memory.load.forgetTopic(topicId);
       if (kind !== "changed") continue;
@@ -167,7 +168,12 @@ export class ActiveBalancer {
   }
 
   private get isOff(): boolean {
-    return this.settings.mode === "off" && !this.hasWork && cordonedBrokers(this.parts.metadata.image).length === 0;
+    if (this.settings.mode !== "off" || this.hasWork) return false;
+    return cordonedBrokers(this.parts.metadata.image).length === 0 && !this.mayGrow;
+  }
+
+  private get mayGrow(): boolean {
+    return hasTopicsToGrow(this.parts.metadata.image, this.parts.settings);
   }
 
   /** Whether moves are running or planned, or a broker that is being decommissioned (cordoned) needs more than to be stopped. */
@@ -294,9 +300,11 @@ export class ActiveBalancer {
   }
 
   private logObstacles(obstacles: readonly BalancerObstacle[]): void {
-    // In the mode `advise`, only a drain is expected to make progress.
+    // In the mode `advise`, only a drain and growth are expected to make progress.
     const acts = this.settings.mode !== "advise";
-    const lasting = obstacles.filter(({ needsOperator, goal }) => needsOperator && (acts || goal === "drain"));
+    const lasting = obstacles.filter(
+      ({ needsOperator, goal }) => needsOperator && (acts || goal === "drain" || goal === "grow"),
+    );
     for (const each of lasting) {
       if (this.logged.has(each.message)) continue;
       this.context.telemetry.log.warn({ goal: each.goal }, `the balancer is blocked: ${obstacleText(each)}`);

@@ -35,13 +35,13 @@ export const createTopics = controllerApi({
     const maySeeConfigs = (name: string) =>
       version < 5 ||
       context.access.allows(client, AclOperation.DESCRIBE_CONFIGS, AclResourceType.TOPIC, name, { quiet: true });
-    // Most topics have no configuration of their own, so they share one effective configuration.
-    let defaults: ReturnType<typeof effectiveConfig> | undefined;
-    const configsOf = (configs: CreatedTopic["configs"]) => {
+    // Most topics have no configuration of their own, so those with as many replicas share one effective configuration.
+    const defaults: ReturnType<typeof effectiveConfig>[] = [];
+    const configsOf = (configs: CreatedTopic["configs"], factor: number) => {
       if (version < 5 || configs === null) return [];
       return configs.size > 0
-        ? effectiveConfig(context, image, configs)
-        : (defaults ??= effectiveConfig(context, image, configs));
+        ? effectiveConfig(context, image, configs, factor)
+        : (defaults[factor] ??= effectiveConfig(context, image, configs, factor));
     };
     const described = function* () {
       const topics = [];
@@ -49,7 +49,7 @@ export const createTopics = controllerApi({
         yield;
         topics.push(
           configs === null || maySeeConfigs(topic.name)
-            ? { ...topic, configs: configsOf(configs) }
+            ? { ...topic, configs: configsOf(configs, topic.replicationFactor) }
             : withoutConfigs(topic),
         );
       }
@@ -70,13 +70,18 @@ function withoutConfigs(topic: Omit<CreatedTopic, "configs">) {
  * Describes a new topic's configuration for the response. The request does not concern a certain broker, so there is no
  * dynamic configuration of a single broker.
  */
-function effectiveConfig(context: ControllerContext, image: MetadataImage, configs: ReadonlyMap<string, string>) {
+function effectiveConfig(
+  context: ControllerContext,
+  image: MetadataImage,
+  configs: ReadonlyMap<string, string>,
+  replicationFactor: number,
+) {
   const layers = {
     dynamic: nothing,
     dynamicDefault: image.configs(ConfigResourceType.BROKER, ""),
     static: context.config.given(),
   };
-  return describeTopic(configs, layers).map(({ name, value, readOnly, source, sensitive }) => ({
+  return describeTopic(configs, layers, replicationFactor).map(({ name, value, readOnly, source, sensitive }) => ({
     name,
     value,
     readOnly,

@@ -22,6 +22,7 @@ import type { Quorum } from "../quorum";
 import type { RollCall } from "../replicas/roll-call";
 import { historyObjection, isOtherHistory, isSuperseded } from "./foreign-node";
 import type { WaitingBrokers } from "./waiting-brokers";
+import { minIsrRecords } from "./follow-min-isr";
 import type { LastHeartbeats } from "./unsupported-levels";
 
 export interface NodeServicesOptions {
@@ -172,6 +173,10 @@ export function nodeServices(options: NodeServicesOptions): NodeServices {
           if (isTooOldHeartbeat(request)) return notAlive(KafkaError.STALE_BROKER_EPOCH);
           // The same epoch may exist in this history, and belong to a process with other logs.
           if (isOtherHistory(metadata.image, request.historyId)) return notAlive(KafkaError.STALE_BROKER_EPOCH);
+          // The broker may lead after this heartbeat, and must then have the same minimum as the controller.
+          const lastOf = (nodeId: NodeId) => (nodeId === request.nodeId ? request : heartbeats.get(nodeId));
+          if (minIsrRecords(metadata.image, settings, lastOf).length > 0)
+            await queue.decide((image) => ({ records: minIsrRecords(image, settings, lastOf), reply: undefined }));
           const decide = (image: MetadataImage) =>
             heartbeatInSteps(image, settings, sessions, request, clock.monotonicMs());
           // Most heartbeats change nothing. They are served from the committed image, without the queue and the disk.

@@ -21,7 +21,7 @@ export interface WantedLevel {
 }
 
 /** The last heartbeat of each node that this controller has accepted. */
-export type LastHeartbeats = Map<NodeId, Pick<NodeHeartbeatRequest, "nodeEpoch" | "release">>;
+export type LastHeartbeats = Map<NodeId, Pick<NodeHeartbeatRequest, "nodeEpoch" | "release" | "configuredMinIsr">>;
 
 export interface ClusterNodes {
   readonly heartbeats: LastHeartbeats;

@@ -17,7 +17,12 @@ import {
   describeTopic,
 } from "@moldau/config";
 import { LoopTurn } from "@moldau/host";
-import { ConfigResourceType as Resource, type MetadataImage } from "@moldau/metadata";
+import {
+  ConfigResourceType as Resource,
+  automaticFactorOf,
+  type MetadataImage,
+  replicationFactorOf,
+} from "@moldau/metadata";
 import {
   type DescribeConfigsRequest,
   readDescribeConfigsRequest,
@@ -114,8 +119,9 @@ function describe(
     case Resource.TOPIC: {
       const problem = topicNameProblem(name);
       if (problem) return { errorCode: KafkaError.INVALID_TOPIC_EXCEPTION, errorMessage: problem };
-      if (!image.topicsByName.has(name)) return { errorCode: KafkaError.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: "" };
-      return { configs: describeTopic(image.configs(type, name), brokerDefaults!) };
+      const topic = image.topicsByName.get(name);
+      if (topic === undefined) return { errorCode: KafkaError.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: "" };
+      return { configs: describeTopic(image.configs(type, name), brokerDefaults!, replicationFactorOf(topic)) };
     }
     case Resource.CLIENT_METRICS:
       if (name === "") return invalid("Client metrics subscription name must not be empty");
@@ -135,7 +141,9 @@ async function describeNodeResource(
 ): Promise<Described> {
   if (resourceType === Resource.BROKER) {
     if (name === "") return { configs: describeBrokerDefaults(gateway.image.configs(resourceType, "")) };
-    return ofNode(call, gateway, name, async (nodeId) => describeBroker(await layersOf(nodeId, call, gateway)));
+    return ofNode(call, gateway, name, async (nodeId) =>
+      describeBroker(await layersOf(nodeId, call, gateway), automaticFactorOf(gateway.image)),
+    );
   }
   if (name === "") return invalid("Broker id must not be empty");
   return ofNode(call, gateway, name, async (nodeId) => {

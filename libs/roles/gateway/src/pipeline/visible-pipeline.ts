@@ -51,7 +51,12 @@ export function visiblePipeline(pipeline: Pipeline, image: MetadataImage, caller
 }
 
 /** The findings whose subject is a topic. Any finding that is not listed is shown to all who may describe the cluster. */
-const ABOUT_TOPICS = new Set<string | undefined>(["transaction-hanging", "transaction-aborted", "records-lost"]);
+const ABOUT_TOPICS = new Set<string | undefined>([
+  "transaction-hanging",
+  "transaction-aborted",
+  "topic-lacks-replicas",
+  "records-lost",
+]);
 
 function withoutHiddenTopic(found: HealthFinding, permissions: Permissions): HealthFinding {
   const isAboutTopic = found.check === "restore" || ABOUT_TOPICS.has(found.id);

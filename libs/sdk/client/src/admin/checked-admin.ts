@@ -17,6 +17,7 @@ const calls: { [Call in keyof Admin]?: [index: number, names: Record<keyof Optio
       name: 1,
       partitions: 1,
       replicationFactor: 1,
+      prefersDefaultFactor: 1,
       assignments: 1,
       configs: 1,
       ...validateOnly,

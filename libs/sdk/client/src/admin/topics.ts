@@ -1,4 +1,4 @@
-import { entriesOf, KafkaError } from "@moldau/base";
+import { entriesOf, KafkaError, DEFAULT_REPLICAS } from "@moldau/base";
 import { readResponseTag } from "@moldau/protocol";
 import type { Admin, TopicDescription } from "../api";
 import { calls } from "../calls";
@@ -45,10 +45,32 @@ export function describeTopics(cluster: Cluster, names?: readonly string[]): Pro
   );
 }
 
-export async function createTopic(cluster: Cluster, topic: Parameters<Admin["createTopic"]>[0]): Promise<void> {
+type NewTopic = Parameters<Admin["createTopic"]>[0];
+
+export async function createTopic(cluster: Cluster, topic: NewTopic): Promise<void> {
+  const isDefault = topic.prefersDefaultFactor === true && (await hasDefaultFactor(cluster, topic));
+  emitPolicyWarnings(
+    cluster,
+    topic.name,
+    await requestTopic(cluster, isDefault ? { ...topic, replicationFactor: -1 } : topic),
+  );
+}
+
+/** Whether the topic would get its replication factor by default too. A topic with three replicas does not grow anyway. */
+async function hasDefaultFactor(cluster: Cluster, topic: NewTopic): Promise<boolean> {
+  const { replicationFactor = -1 } = topic;
+  if (replicationFactor < 1 || replicationFactor >= DEFAULT_REPLICAS) return false;
+  // The creation itself reports any error that does not concern the default.
+  const trial = await requestTopic(cluster, { ...topic, replicationFactor: -1, validateOnly: true }).catch(
+    () => undefined,
+  );
+  return trial?.replicationFactor === replicationFactor;
+}
+
+function requestTopic(cluster: Cluster, topic: NewTopic) {
   const { name, assignments = [], configs = {}, ignorePolicies, adjustableConfigs } = topic;
   const assigned = assignments.length > 0;
-  await onController(cluster, async (ask) => {
+  return onController(cluster, async (ask) => {
     const { topics } = await ask(calls.createTopics, (version) => ({
       topics: [
         {
@@ -66,7 +88,7 @@ export async function createTopic(cluster: Cluster, topic: Parameters<Admin["cre
     }));
     const result = topics.find((candidate) => candidate.name === name);
     check(`create topic ${name}`, result?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR, result?.errorMessage);
-    emitPolicyWarnings(cluster, name, result);
+    return result;
   });
 }
 

@@ -206,6 +206,8 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
     /** -1 or omitted selects the cluster's default. */
     partitions?: number;
     replicationFactor?: number;
+    /** Whether the cluster's default replaces an equal `replicationFactor`, so that Moldau adds replicas as brokers join. */
+    prefersDefaultFactor?: boolean | undefined;
     assignments?: readonly (readonly number[])[];
     configs?: Readonly<Record<string, string>>;
     validateOnly?: boolean;

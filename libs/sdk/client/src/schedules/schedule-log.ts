@@ -146,11 +146,10 @@ export class ScheduleLog {
     const { partitions } = await this.cluster.topicMetadata(this.queueTopic);
     if (await this.exists()) return;
     const replicationFactor = Math.min(...partitions.map(({ replicas }) => replicas.length));
-    await createTopic(this.cluster, { name: this.topic, partitions: 1, replicationFactor, configs: CONFIGS }).catch(
-      (error: unknown) => {
-        if (!isClientError(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
-      },
-    );
+    const topic = { name: this.topic, partitions: 1, replicationFactor, prefersDefaultFactor: true, configs: CONFIGS };
+    await createTopic(this.cluster, topic).catch((error: unknown) => {
+      if (!isClientError(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+    });
   }
 
   private async readOnce(): Promise<number> {

@@ -6,7 +6,7 @@ import { href } from "../state/route";
 import { byteRate, bytes, count } from "../text/units";
 
 const notes: Record<Balancer["mode"], string> = {
-  off: "Replicas move only to decommission a broker. moldau.balancer.mode turns the balancer on.",
+  off: "Replicas move only to decommission a broker, or when topics grow with the cluster. moldau.balancer.mode turns the balancer on.",
   advise: "The controller proposes moves. It starts them if moldau.balancer.mode is repair or full.",
   repair: "The controller replaces lost replicas, spreads replicas over racks, and relieves full disks.",
   full: "The controller repairs the cluster, and evens out replicas and traffic.",

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { hasCode, KafkaError } from "@moldau/base";
+import { DEFAULT_REPLICAS, hasCode, KafkaError } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 
 export interface TopicLayout {
@@ -70,8 +70,10 @@ async function awaitPartitionCount(layout: TopicLayout): Promise<number> {
 async function createTopic(layout: TopicLayout, replicationFactor: number): Promise<void> {
   const { admin, name, partitions = 1 } = layout;
   const configs = { ...layout.configs, "cleanup.policy": "compact" };
+  // A topic that should have three replicas gets them when the brokers join.
+  const prefersDefaultFactor = layout.replicationFactor >= DEFAULT_REPLICAS;
   try {
-    await admin.createTopic({ name, partitions, replicationFactor, configs });
+    await admin.createTopic({ name, partitions, replicationFactor, prefersDefaultFactor, configs });
   } catch (error) {
     // Another node has started at the same time.
     if (hasCode(error, KafkaError.TOPIC_ALREADY_EXISTS)) return;

@@ -2,7 +2,7 @@
 import { KafkaError } from "@moldau/base";
 import type { MirrorNote } from "@moldau/extensions";
 import { describeTopic } from "@moldau/config";
-import { ConfigResourceType, hasRole, isActive } from "@moldau/metadata";
+import { ConfigResourceType, hasRole, isActive, automaticFactorOf } from "@moldau/metadata";
 import type { ConfigTarget, SourceConfig } from "@moldau/mirror";
 import { within } from "@moldau/timers";
 import { mirrorNote } from "@moldau/problems";
@@ -20,6 +20,8 @@ type Role = "broker" | "coordinator" | "gateway";
 type IsWorse = (values: { here: string; there: string }) => boolean;
 
 const isLower: IsWorse = ({ here, there }) => Number(here) < Number(there);
+const DURABILITY = ["buffer", "auto", "fsync"];
+const syncsLess: IsWorse = ({ here, there }) => DURABILITY.indexOf(here) < DURABILITY.indexOf(there);
 const lacks =
   (value: string): IsWorse =>
   ({ here, there }) =>
@@ -27,7 +29,7 @@ const lacks =
 
 /** The settings that no topic can override, with the role that reads them, and what a difference means after a takeover. */
 const COMPARED: readonly (readonly [key: string, Role, IsWorse, effect: string])[] = [
-  ["moldau.durability", "broker", lacks("fsync"), "a power failure can lose acknowledged writes"],
+  ["moldau.durability", "broker", syncsLess, "a power failure can lose acknowledged writes"],
   ["auto.create.topics.enable", "gateway", lacks("true"), "writes to new topics fail"],
   ["socket.request.max.bytes", "gateway", isLower, "larger requests are rejected"],
   ["transaction.max.timeout.ms", "coordinator", isLower, "producers with a longer transaction timeout cannot start"],
@@ -55,7 +57,11 @@ export async function readTopicDefaults(local: LocalCluster): Promise<Omit<Confi
   const given = new Map<string, string>();
   for (const { name, value, configSource } of await settingsOf(local, "broker", null))
     if (value !== null && configSource !== KAFKA_DEFAULT) given.set(name, value);
-  const entries = describeTopic(NOTHING, { dynamic: NOTHING, dynamicDefault: NOTHING, static: given });
+  const entries = describeTopic(
+    NOTHING,
+    { dynamic: NOTHING, dynamicDefault: NOTHING, static: given },
+    automaticFactorOf(local.image),
+  );
   return {
     defaults: new Map(entries.map(({ name, value }) => [name, value])),
     hasTiering: /^true$/i.test(given.get("remote.log.storage.system.enable") ?? ""),

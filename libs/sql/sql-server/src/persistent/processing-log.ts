@@ -82,9 +82,11 @@ export class ProcessingLog {
     const [commands] = await withoutAddingReplicas(admin, await admin.describeTopics([commandTopic]));
     const replicationFactor = commands!.partitions[0]!.replicas.length;
     const retention = { configs: RETENTION, adjustableConfigs: Object.keys(RETENTION) };
-    await admin.createTopic({ name, partitions: 1, replicationFactor, ...retention }).catch((error: unknown) => {
-      if (!(error instanceof KafkaClientError && error.code === KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
-    });
+    await admin
+      .createTopic({ name, partitions: 1, replicationFactor, prefersDefaultFactor: true, ...retention })
+      .catch((error: unknown) => {
+        if (!(error instanceof KafkaClientError && error.code === KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
+      });
   }
 
   /** `inputs` are the topics from which the failed record may have come. */

@@ -23,6 +23,8 @@ export interface ClientOptions {
   readonly nodeId: NodeId;
   readonly voters: readonly NodeId[];
   readonly time: VirtualTime;
+  /** The timestamp of a record at the start of the run. Default: 0. */
+  readonly startTimestamp?: number;
   readonly network: Network;
   readonly random: SeededRandom;
   record(event: HistoryEvent): void;
@@ -45,6 +47,10 @@ export class Client {
     const { log } = simulatedTelemetry(() => undefined);
     const clock = { ...systemClock, nowMs: () => time.nowMs, monotonicMs: () => time.nowMs };
     this.observer = startMetadataObserver({ peers: this.peers, nodeId, log, clock, paused: true });
+  }
+
+  timestampAt(timeMs: number): number {
+    return (this.options.startTimestamp ?? 0) + Math.floor(timeMs);
   }
 
   get name(): string {

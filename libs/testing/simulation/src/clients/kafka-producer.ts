@@ -171,7 +171,10 @@ export class KafkaProducer {
       batch.isInFlight = true;
       batch.queue.channel = channel;
     }
-    const partitionData = batches.map((batch) => ({ index: batch.queue.partition.partition, records: encode(batch) }));
+    const partitionData = batches.map((batch) => ({
+      index: batch.queue.partition.partition,
+      records: encode(batch, this.client),
+    }));
     const topicData = [{ name: batches[0]!.queue.partition.topic, partitionData }];
     const response = await channel.send(produce, { acks: -1, timeoutMs: APPEND_TIMEOUT_MS, topicData });
     // All requests of a lost connection fail together. No partition may send a later batch on the new connection in between.
@@ -225,8 +228,8 @@ function isDrained({ batches }: Queue): boolean {
   return batches.every(({ isInFlight }) => !isInFlight);
 }
 
-function encode({ queue: { producerId }, value, sequence, invokeMs }: Batch): Uint8Array {
-  const records = [{ key: null, value: encoder.encode(value), timestamp: Math.floor(invokeMs) }];
+function encode({ queue: { producerId }, value, sequence, invokeMs }: Batch, client: Client): Uint8Array {
+  const records = [{ key: null, value: encoder.encode(value), timestamp: client.timestampAt(invokeMs) }];
   if (producerId === NO_PRODUCER_ID) return buildBatch({ records });
   return buildBatch({ records, producerId, producerEpoch: 0, baseSequence: sequence });
 }

@@ -144,7 +144,7 @@ export class Producer {
       records: batch.values.map((value) => ({
         key: null,
         value: encoder.encode(value),
-        timestamp: Math.floor(time.nowMs),
+        timestamp: client.timestampAt(time.nowMs),
       })),
       producerId: batch.producerId,
       producerEpoch: 0,

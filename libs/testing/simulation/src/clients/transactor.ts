@@ -236,7 +236,7 @@ export class Transactor {
         records: values.map((value) => ({
           key: null,
           value: encoder.encode(value),
-          timestamp: Math.floor(time.nowMs),
+          timestamp: client.timestampAt(time.nowMs),
         })),
         producerId: this.#producerId,
         producerEpoch: this.#epoch,

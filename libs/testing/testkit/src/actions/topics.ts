@@ -14,7 +14,7 @@ export async function createTopics(
 ): Promise<void> {
   checkTopics(topics);
   const entries = entriesOf(topics);
-  for (const [name, { partitions, replicationFactor = facts.replicationFactor, configs }] of entries) {
+  for (const [name, { partitions, replicationFactor, configs }] of entries) {
     await admin.createTopic({ name, partitions, replicationFactor, configs });
   }
   // Some clients log an error if a new partition has no leader yet, and a response proves that the leader is serving.

@@ -136,7 +136,11 @@ export interface NodeHeartbeatRequest {
     | undefined;
   /** The history of the applied metadata, and the epoch of `metadata_offset`. A node epoch is valid only in its own history. */
   historyId?: string | undefined;
-  metadataEpoch?: number | undefined;
+  metadataEpoch?:
+    | number
+    | undefined;
+  /** min.insync.replicas in a broker's own configuration, or 0. A broker that omits it takes an unset value for 1. */
+  configuredMinIsr?: number | undefined;
 }
 
 /** The replicas of a broker that should lead only if no other replica can. */
@@ -1254,6 +1258,7 @@ function createBaseNodeHeartbeatRequest(): NodeHeartbeatRequest {
     demotions: undefined,
     historyId: undefined,
     metadataEpoch: undefined,
+    configuredMinIsr: undefined,
   };
 }
 
@@ -1288,6 +1293,9 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
     }
     if (message.metadataEpoch !== undefined) {
       writer.uint32(496).int32(message.metadataEpoch);
+    }
+    if (message.configuredMinIsr !== undefined) {
+      writer.uint32(640).int32(message.configuredMinIsr);
     }
     return writer;
   },
@@ -1383,6 +1391,14 @@ export const NodeHeartbeatRequest: MessageFns<NodeHeartbeatRequest> = {
             }
 
             message.metadataEpoch = reader.int32();
+            continue;
+          }
+          case 80: {
+            if (tag !== 640) {
+              break;
+            }
+
+            message.configuredMinIsr = reader.int32();
             continue;
           }
         }
