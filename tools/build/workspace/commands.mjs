@@ -29,6 +29,7 @@ export const suites = {
       "verify/schedules/run.ts",
       "a year of schedules with rollouts and wrong clocks, against crontab",
     ),
+    "cron-dialects": program("verify/cron-dialects/run.ts", "generated expressions, against Quartz and Spring (JDK)"),
     chaos: program("verify/chaos/run.mjs", "real faults against real processes under load"),
     races: program("verify/races/run.ts", "npm test in random orders, under load and with paused processes"),
     mutants: program("verify/mutants/run.ts", "planted faults, and which simulation finds each"),

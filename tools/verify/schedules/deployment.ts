@@ -79,14 +79,9 @@ export class Deployment {
     // Schedules with equal client options would share their connections, although they are in different processes.
     const client = { bootstrap: this.cluster.bootstrap, onEvent() {} };
     const handles: Schedule[] = [];
-    const processId = this.clocks.size;
     const owner = this.cluster.spawn(() => {
-      // The client tells processes apart by their ids, which it reads when a schedule starts.
-      const { pid } = process;
-      Object.defineProperty(process, "pid", { value: processId });
       for (const schedule of schedules)
         void startSchedule({ ...client, topic: TOPIC, onWarning, ...schedule }).then((handle) => handles.push(handle));
-      Object.defineProperty(process, "pid", { value: pid });
     });
     this.setClock({ owner }, clockAheadMs);
     while (handles.length < schedules.length) await sleep(20);

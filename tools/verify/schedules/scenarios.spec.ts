@@ -44,13 +44,20 @@ scenario(
   },
 );
 
-scenario("a fast clock that ran alone silences no later instance", async ({ start, nextMinute, warnings }) => {
-  await start("v", { clockAheadMs: DAY_MS });
-  await sleep(30_000);
-  await start("v");
+for (const clockAheadMs of [DAY_MS, -DAY_MS]) {
+  scenario(
+    `a clock that is ${clockAheadMs} ms ahead sends each job on time`,
+    async ({ start, nextMinute, warnings }) => {
+      await start("v", { clockAheadMs });
+      expect(await nextMinute()).toEqual(six("v"));
+      expect(warnings).toEqual([expect.stringContaining("86400 s")]);
+    },
+  );
+}
+
+scenario("a clock that is set back delays no job", async ({ deployment, start, nextMinute }) => {
+  deployment.setClock(await start("v"), -DAY_MS);
   expect(await nextMinute()).toEqual(six("v"));
-  const early: unknown = expect.stringContaining("sent jobs early");
-  expect(warnings).toEqual([expect.stringContaining("86400 s ahead"), early, early]);
 });
 
 scenario("each occurrence is sent once if the sender's clock jumps", async ({ deployment, start }) => {
@@ -63,29 +70,6 @@ scenario("each occurrence is sent once if the sender's clock jumps", async ({ de
   expect(timesMs).toEqual(timesMs.map((_, index) => timesMs[0]! + 10_000 * index));
   expect(Math.abs(timesMs.at(-1)! - deployment.nowMs)).toBeLessThan(15_000);
 });
-
-scenario('with clock "cluster", a fast clock alone does not run ahead', async ({ start, nextMinute }) => {
-  await start("v", { schedules: [{ ...TICK, value: "v", clock: "cluster" }], clockAheadMs: DAY_MS });
-  expect(await nextMinute()).toEqual(six("v"));
-});
-
-scenario("a broker's slow clock delays no job", async ({ deployment, start, nextMinute }) => {
-  deployment.cluster.nodes.get(1)!.wallSkewMs = -300_000;
-  await start("v");
-  await start("v");
-  expect(await nextMinute()).toEqual(six("v"));
-});
-
-scenario(
-  "an instance that has stopped does not confirm a clock for ever",
-  async ({ deployment, start, nextMinute }) => {
-    await deployment.stop(await start("v"), "close");
-    deployment.cluster.nodes.get(1)!.wallSkewMs = -20_000;
-    await start("v");
-    await sleep(40_000);
-    expect(await nextMinute()).toEqual(six("v"));
-  },
-);
 
 for (const seed of [1, 2]) {
   scenario(
@@ -116,20 +100,32 @@ for (const seed of [1, 2]) {
   );
 }
 
-scenario("a broker's fast clock moves no schedule", async ({ deployment, start, nextMinute }) => {
-  deployment.cluster.nodes.get(1)!.wallSkewMs = 1_800_000;
-  await start("v");
-  expect(await nextMinute()).toEqual(six("v"));
-});
+scenario(
+  "a broker's fast clock silences no schedule once it is corrected",
+  async ({ deployment, start, nextMinute }) => {
+    await deployment.stop(await start("v"), "close");
+    const broker = deployment.cluster.nodes.get(1)!;
+    broker.wallSkewMs = 1_800_000;
+    await deployment.stop(await start("v"), "close");
+    const early = (await deployment.newJobs())
+      .map(({ timeMs }) => timeMs)
+      .filter((timeMs) => timeMs > deployment.nowMs);
+    broker.wallSkewMs = 0;
+    await start("v");
+    expect(await nextMinute()).toEqual(six("v"));
+    deployment.skipTo(early[0]! - 30_000);
+    await sleep(early.at(-1)! + 25_000 - deployment.nowMs);
+    const later = (await deployment.newJobs()).map(({ timeMs }) => timeMs).filter((timeMs) => timeMs >= early[0]!);
+    expect(later).toEqual([early.at(-1)! + 10_000, early.at(-1)! + 20_000]);
+  },
+);
 
-for (const clock of [undefined, "local"] as const) {
-  scenario(`a test may set the time, with clock ${clock}`, async ({ deployment, start }) => {
-    const instance = await start("v", { schedules: [{ name: "it", cron: "30 * * * *", clock }] });
-    deployment.setClock(instance, 1_800_000);
-    await sleep(10_000);
-    expect(await deployment.newJobs()).toHaveLength(1);
-  });
-}
+scenario('a test may set the time, with clock "local"', async ({ deployment, start }) => {
+  const instance = await start("v", { schedules: [{ name: "it", cron: "30 * * * *", clock: "local" }] });
+  deployment.setClock(instance, 1_800_000);
+  await sleep(10_000);
+  expect(await deployment.newJobs()).toHaveLength(1);
+});
 
 scenario(
   "instances that agree again write nothing but their jobs",

@@ -38,7 +38,7 @@ const EXPRESSIONS = [
   "59 23 28-31 * *",
   "0 6 */10 * *",
 ];
-const CLOCKS_AHEAD_MS = [0, 0, 0, 0, 1_500, -8_000, 90_000, 20 * MINUTE_MS, 3 * DAY_MS];
+const CLOCKS_AHEAD_MS = [0, 0, 0, 0, 1_500, -8_000, -20 * MINUTE_MS, 90_000, 20 * MINUTE_MS, 3 * DAY_MS];
 const EVENT_SHARE = 0.1;
 const RELEASE_EVENTS = ["rollout", "canary", "short canary", "rollback", "restart"] as const;
 const EVENTS = [...RELEASE_EVENTS, ...RELEASE_EVENTS, "set clock", "outage", "pause", "trigger", "node"] as const;
@@ -206,10 +206,7 @@ export class Year {
     };
     this.note(`start of ${release.value}, with a clock ${clockAheadMs} ms ahead`);
     this.model.onChange(this.deployment.nowMs, release);
-    // The model allows no early job, which a fast clock sends by default until another instance contradicts it.
-    const clock = this.hasWrongClocks ? "cluster" : undefined;
-    const schedules = release.schedules.map((schedule) => ({ ...schedule, clock }) as const);
-    const instance = await this.deployment.start({ schedules, onWarning, clockAheadMs });
+    const instance = await this.deployment.start({ schedules: release.schedules, onWarning, clockAheadMs });
     this.running.push({ ...instance, release });
   }
 

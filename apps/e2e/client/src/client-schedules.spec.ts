@@ -1,4 +1,4 @@
-import { type Admin, createAdmin, KafkaError, startSchedule } from "@moldau/client";
+import { type Admin, createAdmin, createProducer, KafkaError, startSchedule } from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
@@ -55,6 +55,18 @@ it.concurrent("a schedule is listed, paused, triggered, resumed and removed", as
   await expect(admin.pauseSchedule(schedule)).rejects.toMatchObject({ code: KafkaError.RESOURCE_NOT_FOUND });
   await expect(admin.listSchedules("misspelled")).rejects.toThrow("topic misspelled");
   await expect(startSchedule({ ...options, groupId: "g", topics: ["a", "b"] })).rejects.toThrow("has the topics a, b");
+});
+
+it.concurrent("a foreign record hides no schedule, also after the topic is deleted", async () => {
+  const topic = "trains";
+  for (const name of [topic, `schedules.${topic}`]) await admin.createTopic({ name, partitions: 1 });
+  await using producer = createProducer({ bootstrap });
+  await producer.send(["22:05", '{"version":3}'].map((value) => ({ topic: `schedules.${topic}`, key: value, value })));
+  await (await startSchedule({ bootstrap, topic, name: "report", cron: YEARLY })).close();
+  expect(await admin.listSchedules(topic)).toMatchObject([{ name: "report" }]);
+  expect(await admin.listSchedules()).toContainEqual(expect.objectContaining({ topic, name: "report" }));
+  await admin.deleteTopic(topic);
+  await eventually(async () => expect(await admin.listSchedules(topic)).toMatchObject([{ state: "orphaned" }]));
 });
 
 it.concurrent("a schedule returns to its instance's declaration after a canary", async () => {

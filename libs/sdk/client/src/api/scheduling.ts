@@ -11,17 +11,14 @@ export interface ScheduleOptions extends ClientOptions, Partial<Pick<RecordToSen
   name: string;
   /** Five fields from the minute to the day of the week, or six with the second first. */
   cron: string;
-  /** The scheduler whose syntax `cron` has. Default: "croner", with a warning for an expression that looks like another one's. */
+  /** The scheduler whose syntax `cron` has. Without it, the syntax is croner's, and an expression that schedulers read differently is rejected. */
   dialect?: CronDialect | undefined;
   /** An IANA name, such as "Europe/Prague". Default: "UTC". */
   timeZone?: string | undefined;
   /** Which occurrences become jobs if they are more than a minute late. Default: "latest". */
   missed?: "latest" | "all" | "none" | undefined;
-  /**
-   * Which clock applies if the instance's is ahead of the cluster's. With "auto", the default, it is the instance's, unless that of
-   * another instance agrees with the cluster's. "local" does not compare them.
-   */
-  clock?: "auto" | "cluster" | "local" | undefined;
+  /** Whose clock decides when an occurrence is due. "local" is for tests that set the time. Default: "cluster". */
+  clock?: "cluster" | "local" | undefined;
   /** Receives omitted occurrences, and failures that are retried. By default, they are process warnings. */
   onWarning?: ((message: string) => void) | undefined;
   /** Closes the schedule. */
@@ -53,7 +50,7 @@ export interface ScheduledJob extends RecordPlace {
 
 /** Times are in ms since the epoch. */
 export interface ScheduleDescription extends ScheduleName {
-  /** The expression, in the dialect "croner". */
+  /** The expression in the dialect "croner", except that it can have a day such as `L-2`. */
   cron: string;
   timeZone: string;
   missed: NonNullable<ScheduleOptions["missed"]>;

@@ -8,8 +8,8 @@ export function changesThatSkip(
   nextWallTime: (afterMs: number) => number,
   timeZone: string,
 ): (afterMs: number) => number {
-  // Intl also accepts Java's IDs, such as ART. It has a standard ID for each, except for those of System V, which change at 02:00.
-  const zone = new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
+  const zone = standardZone(timeZone);
+  // These zones change at 02:00.
   if (zone.startsWith("SystemV/")) return () => Infinity;
   return (afterMs) => {
     const wallMs = nextWallTime(afterMs + timeIn(zone, afterMs).offsetNanoseconds / 1e6);
@@ -20,6 +20,11 @@ export function changesThatSkip(
   };
 }
 
-function timeIn(zone: string, timeMs: number): Temporal.ZonedDateTime {
+/** Intl also accepts Java's IDs, such as ART. It has an ID that Temporal knows for each, except for those of System V. */
+export function standardZone(timeZone: string): string {
+  return new Intl.DateTimeFormat("en", { timeZone }).resolvedOptions().timeZone;
+}
+
+export function timeIn(zone: string, timeMs: number): Temporal.ZonedDateTime {
   return Temporal.Instant.fromEpochMilliseconds(Math.floor(timeMs)).toZonedDateTimeISO(zone);
 }

@@ -1,6 +1,7 @@
 import type { CronDialect } from "../api";
-import { dialectAdvice, translateCron } from "./dialects";
+import { translateCron } from "./dialects";
 import { occurrencesOf } from "./occurrences";
+import { readCron } from "./read-cron";
 
 /** The first three occurrences from Thursday, 1 January 2026, without their year and second. */
 function firstTimes(cron: string, dialect: CronDialect): string[] {
@@ -23,6 +24,14 @@ it.each<[CronDialect, string, string[]]>([
   ["quartz", "0 15 10 ? * 6L 2026", ["01-30T10:15", "02-27T10:15", "03-27T10:15"]],
   ["quartz", "0 15 10 ? * 6#3", ["01-16T10:15", "02-20T10:15", "03-20T10:15"]],
   ["quartz", "0 0 12 1/5 * ?", ["01-01T12:00", "01-06T12:00", "01-11T12:00"]],
+  ["spring", "0 0 0 * * */2", ["01-02T00:00", "01-04T00:00", "01-05T00:00"]],
+  ["spring", "0 0 0 L-3,1 * *", ["01-01T00:00", "01-28T00:00", "02-01T00:00"]],
+  ["quartz", "0 0 0 L-2 * ?", ["01-29T00:00", "02-26T00:00", "03-29T00:00"]],
+  ["quartz", "0 0 0 L-2W * ?", ["01-29T00:00", "02-26T00:00", "03-30T00:00"]],
+  ["quartz", "0 0 0 15 NOV-FEB ?", ["01-15T00:00", "02-15T00:00", "11-15T00:00"]],
+  ["quartz", "0 /5 0 * * ?", ["01-01T00:00", "01-01T00:05", "01-01T00:10"]],
+  ["quartz", "0 0 21-4/2 * * ?", ["01-01T01:00", "01-01T03:00", "01-01T21:00"]],
+  ["eventbridge", "0 23-1 * * ? *", ["01-01T00:00", "01-01T01:00", "01-01T23:00"]],
   ["eventbridge", "0 12 * * ? *", ["01-01T12:00", "01-02T12:00", "01-03T12:00"]],
   ["eventbridge", "cron(0/30 18 ? * 2 *)", ["01-05T18:00", "01-05T18:30", "01-12T18:00"]],
 ])("reads %s's %s", (dialect, cron, times) => {
@@ -43,16 +52,28 @@ it.each([
   ["0 18 ? * MON-FRI *", "eventbridge"],
   ["0 0 9 ? * 2-6", "quartz"],
   ["0 0 */2 * MON", "crontab"],
-])("advises a dialect for %s", (cron, dialect) => {
-  expect(dialectAdvice(cron)).toContain(`"${dialect}"`);
+  ["0 0 0 13 * FRI", "spring"],
+  ["0 0 0 * * */2", "spring"],
+  ["0 0 0 L-2 * ?", "quartz"],
+])("rejects %s until a dialect is named", (cron, dialect) => {
+  expect(() => readCron(cron, undefined)).toThrow(new RegExp(`set dialect to .*"${dialect}"`));
+  expect(() => readCron(cron, dialect as CronDialect)).not.toThrow();
 });
 
 it.each([
   "0 9 * * 1-5",
   "0 0 9 * * 1-5",
   "0 0 9 ? * MON#2",
+  "0 0 9 ? * MON-FRI",
   "0 0 12 * * ?",
   "0 0 13 * FRI",
   "0 0 */2 * +MON",
+  "*/10 * * * * *",
   "@daily",
-])("has no advice for %s", (cron) => expect(dialectAdvice(cron)).toBeUndefined());
+])("needs no dialect for %s", (cron) => expect(readCron(cron, undefined)).toBe(cron));
+
+it("counts from the last day in the schedule's time zone, and ends if no month has the day", () => {
+  const next = (cron: string) => occurrencesOf({ cron, timeZone: "Pacific/Auckland" })(Date.parse("2028-02-02T00:00Z"));
+  expect(next("0 0 0 L-1 * ?")).toBe(Date.parse("2028-02-28T00:00+13:00"));
+  expect(next("0 0 0 L-30 2 ?")).toBe(Infinity);
+});

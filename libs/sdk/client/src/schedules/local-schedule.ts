@@ -3,11 +3,9 @@
 // sends the due jobs and advances the position in one transaction, but only while the stored declaration is this process's own.
 //
 // If another declaration is stored, the instances publish *claims* in every *round* to find out whether its instance still runs. If it does
-// not, this process wins that *contest* and stores its declaration again (`contest.ts`). A process whose clock is ahead of the cluster's is
-// *outvoted* if another process, the *witness*, has confirmed the cluster's clock (`clock-roles.ts`).
+// not, this process wins that *contest* and stores its declaration again (`contest.ts`).
 import { isClientError } from "../client-error";
 import type { ProducerOptions, ScheduleName } from "../api";
-import { type ClockRole, movedBack, roleOf, timeOf, withClock } from "./clock-roles";
 import { afterClaim, afterInterruption, afterRound, type Claim, type Contest, isWon } from "./contest";
 import type { Reading, ScheduleClock } from "./schedule-clock";
 import type { ScheduleLog } from "./schedule-log";
@@ -18,20 +16,16 @@ import {
   create,
   declare,
   type Declared,
+  hasOmittedEarly,
   isDeclaredAs,
   type Moment,
+  movedBack,
   reclaim,
   sendDue,
 } from "./transitions";
 
 /** A position that is further in the future was not written by a correct clock. */
 const AHEAD_MS_MAX = 60_000;
-
-/** An outvoted process leaves an occurrence to the others for this much longer. If it is still unsent then, the witness has stopped. */
-const WITNESS_WAIT_MS = 3_000;
-
-/** Brokers reject timestamps that are more than an hour ahead (KIP-937). */
-const TIMESTAMP_AHEAD_MS_MAX = 3_540_000;
 
 /** One call of `startSchedule`. */
 export interface Instance extends Readonly<ScheduleName> {
@@ -48,7 +42,6 @@ export interface Surroundings {
   readonly producerOptions: ProducerOptions;
   readonly clock: ScheduleClock;
   readonly writer: string;
-  readonly processId: string;
   /** When this process sends an occurrence of a schedule that another process has written last. */
   takeoverMs(occurrenceMs: number): number;
 }
@@ -84,7 +77,7 @@ export class LocalSchedule {
   private failures = 0;
   /** The time of the next attempt, on the monotonic clock. */
   private retryAtMs = 0;
-  private reported: string | undefined;
+  private isReportedAhead = false;
 
   constructor(
     readonly name: string,
@@ -160,8 +153,7 @@ export class LocalSchedule {
     const view = this.view();
     if (this.own === undefined || view.kind !== "stored") return undefined;
     this.generation = this.surroundings.log.generation;
-    const nowMs = timeOf(roleOf(view.stored, reading, this.surroundings.processId), reading);
-    this.report(view.stored, nowMs);
+    this.report(view.stored, reading);
     this.contest = afterRound(this.contest, view.digest === this.own.digest ? "own" : "other");
     return this.contest && this.claim;
   }
@@ -207,11 +199,9 @@ export class LocalSchedule {
     if (own === undefined) return Infinity;
     const view = this.view();
     if (view.kind !== "stored") return 0;
-    const role = roleOf(view.stored, reading, surroundings.processId);
-    if (role === "witness" && view.stored.returnToMs !== undefined) return 0;
+    const { nowMs, wasSetBack } = reading;
+    if (wasSetBack || hasOmittedEarly(view.stored, nowMs)) return 0;
     if (view.digest !== own.digest) return isWon(this.contest) ? 0 : Infinity;
-    const nowMs = timeOf(role, reading);
-    if (role === "outvoted") return surroundings.takeoverMs(view.nextMs) + WITNESS_WAIT_MS - nowMs;
     return (view.stored.writer === surroundings.writer ? view.nextMs : surroundings.takeoverMs(view.nextMs)) - nowMs;
   }
 
@@ -221,10 +211,9 @@ export class LocalSchedule {
    */
   private async advance(queuedMs: number): Promise<void> {
     const own = this.own!;
-    const { clock } = this.surroundings;
     const contested = this.view();
     let outcome: "removed" | "reclaimed" | undefined;
-    await this.transact(own.instance, (stored, moment, role) => {
+    await this.transact(own.instance, (stored, moment) => {
       outcome = undefined;
       if (own !== this.own) return undefined;
       if (stored === undefined) {
@@ -233,11 +222,7 @@ export class LocalSchedule {
         outcome = "removed";
         return undefined;
       }
-      if (isDeclaredAs(stored, own.digest)) {
-        // A witness with another declaration sends claims instead of jobs.
-        const hasWitnessStopped = role === "outvoted" && this.contest === undefined && this.stepInMs(clock.read()) <= 0;
-        return sendDue(hasWitnessStopped ? { ...stored, witness: undefined } : stored, { queuedMs, ...moment });
-      }
+      if (isDeclaredAs(stored, own.digest)) return sendDue(stored, { queuedMs, ...moment });
       const isUnchanged = contested.kind === "stored" && contested.stored.declaredMs === stored.declaredMs;
       if (isUnchanged && isWon(this.contest)) {
         outcome = "reclaimed";
@@ -255,29 +240,25 @@ export class LocalSchedule {
   }
 
   /**
-   * Commits the change that `decide` returns for the current record. A witness first moves back a position that a fast clock
+   * Commits the change that `decide` returns for the current record. It first moves back a position that a fast clock
    * has advanced, and writes that even if `decide` returns nothing.
    */
   private async transact(
     instance: Instance,
-    decide: (stored: StoredSchedule | undefined, moment: Moment, role: ClockRole) => Change | undefined,
+    decide: (stored: StoredSchedule | undefined, moment: Moment) => Change | undefined,
   ): Promise<Committed | undefined> {
     const { name } = this;
-    const { log, clock, writer, processId, producerOptions: client } = this.surroundings;
+    const { log, clock, writer, producerOptions: client } = this.surroundings;
     const warn = (message: string) => instance.warn(message);
-    const result: Promise<Committed | undefined> = transact({ log, name, clock, client, warn }, (reading) => {
+    const result: Promise<Committed | undefined> = transact({ log, name, clock, client, warn }, ({ nowMs }) => {
       this.cached = undefined;
       const stored = log.get(name);
-      const role = roleOf(stored, reading, processId);
-      const nowMs = timeOf(role, reading);
-      const clusterMs = reading.nowMs;
-      const before = stored && role === "witness" ? movedBack(stored, nowMs) : stored;
+      const before = stored && movedBack(stored, nowMs);
       const onlyMovedBack = before === stored ? undefined : { stored: before!, timesMs: [] };
-      const change = decide(before, { nowMs, clusterMs, writer }, role) ?? onlyMovedBack;
+      const change = decide(before, { nowMs, writer }) ?? onlyMovedBack;
       if (change === undefined) return undefined;
       this.writing = result.catch(() => undefined);
-      const timestampMs = reading.aheadMs < TIMESTAMP_AHEAD_MS_MAX ? nowMs : clusterMs;
-      return withClock(before, { timestampMs, ...change }, { role, processId, clusterMs });
+      return change;
     });
     const committed = await result.finally(() => (this.writing = undefined));
     if (committed === undefined) return undefined;
@@ -289,17 +270,15 @@ export class LocalSchedule {
     return committed;
   }
 
-  /** Warns once of each state in which the schedule stays silent because of a fast clock. */
-  private report(stored: StoredView["stored"], nowMs: number): void {
-    const isAhead = stored.untilMs > nowMs + AHEAD_MS_MAX && stored.writer !== "" && !this.surroundings.clock.isBehind;
-    let problem: string | undefined;
-    if (stored.returnToMs === undefined && stored.sentEarly !== undefined) {
-      problem = `an instance with a fast clock has sent jobs early, up to that of ${isoOf(stored.sentEarly.at(-1)!.untilMs)}; they are not repeated`;
-    } else if (isAhead && stored.returnToMs === undefined && stored.writer !== this.surroundings.writer) {
-      problem = `an instance with a fast clock has already sent or omitted future occurrences; to repeat them, remove the schedule and start it again`;
+  /** Warns once if the schedule stays silent because a fast clock has moved its position into the future. */
+  private report(stored: StoredView["stored"], { nowMs, wasSetBack }: Reading): void {
+    if (wasSetBack) return;
+    const isAhead = stored.untilMs > nowMs + AHEAD_MS_MAX && stored.writer !== "" && !hasOmittedEarly(stored, nowMs);
+    if (isAhead && !this.isReportedAhead) {
+      const remedy = "to repeat them, remove the schedule and start it again";
+      this.instance?.warn(`a fast clock has already handled the occurrences up to ${isoOf(stored.untilMs)}; ${remedy}`);
     }
-    if (problem !== undefined && problem !== this.reported) this.instance?.warn(problem);
-    this.reported = problem;
+    this.isReportedAhead = isAhead;
   }
 }
 
@@ -316,8 +295,8 @@ function viewOf(stored: StoredSchedule): StoredView;
 function viewOf(stored: StoredSchedule | undefined): View;
 function viewOf(stored: StoredSchedule | undefined): View {
   if (stored === undefined) return { kind: "missing" };
-  const { declaration, declaredMs, untilMs, isPaused, lastRunMs, writer, witness, returnToMs, sentEarly } = stored;
-  const kept = { declaredMs, untilMs, isPaused, lastRunMs, writer, witness, returnToMs, sentEarly };
+  const { declaration, declaredMs, untilMs, isPaused, lastRunMs, writer, omitted } = stored;
+  const kept = { declaredMs, untilMs, isPaused, lastRunMs, writer, omitted };
   return { kind: "stored", stored: kept, digest: digestOf(declaration), nextMs: nextRunMs(stored) };
 }
 

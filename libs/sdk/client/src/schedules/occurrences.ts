@@ -3,6 +3,7 @@ import { BoundedMap } from "@moldau/base";
 import type * as croner from "croner";
 import type { ScheduleOptions } from "../api";
 import { changesThatSkip } from "./clock-changes";
+import { withLastDays } from "./last-days";
 
 /** The first occurrence after a time; Infinity if there is none. Unit: ms since the epoch. */
 export type NextOccurrence = (afterMs: number) => number;
@@ -49,7 +50,7 @@ export function occurrencesOf({ cron, timeZone }: Pick<Timing, "cron" | "timeZon
     const results = cache.get(key) ?? [];
     const result = results.find((each) => each.afterMs <= afterMs && afterMs < each.nextMs);
     if (result !== undefined) return result.nextMs;
-    compute ??= parse({ cron, timeZone });
+    compute ??= withLastDays({ cron, timeZone }, (plain) => parse({ cron: plain, timeZone }));
     const nextMs = compute(afterMs);
     cache.set(key, [{ afterMs, nextMs }, ...results.slice(0, 2)]);
     return nextMs;
@@ -59,11 +60,14 @@ export function occurrencesOf({ cron, timeZone }: Pick<Timing, "cron" | "timeZon
 function parse({ cron, timeZone }: Pick<Timing, "cron" | "timeZone">): NextOccurrence {
   // eslint-disable-next-line @typescript-eslint/no-require-imports -- synchronous, late, and visible to bundlers
   const { Cron } = require("croner") as typeof croner;
+  // A named zone costs several calls of Intl for each occurrence.
+  const inUtc = () => nextOf(new Cron(cron, { utcOffset: 0 }));
+  if (timeZone === "UTC") return inUtc();
   // As in crontab, a job for a list of times runs once for each when the clocks change.
   const pattern = new Cron(cron, { timezone: timeZone, fixedTimeRule: "no-wildcard" });
   const next = nextOf(pattern);
   if (!mayHaveFixedTimeInLastHour(cron)) return next;
-  const skippingChange = changesThatSkip(nextOf(new Cron(cron, { utcOffset: 0 })), timeZone);
+  const skippingChange = changesThatSkip(inUtc(), timeZone);
   return (afterMs) => Math.min(next(afterMs), skippingChange(afterMs));
 }
 
@@ -81,7 +85,7 @@ function mayHaveFixedTimeInLastHour(cron: string): boolean {
   return time.at(-1)!.includes("23") && !/[*?/]/.test(time.join());
 }
 
-/** Omits the occurrences in the spans, which are sorted and disjoint. */
+/** Omits the occurrences in the spans, which are sorted by their starts. */
 export function outside(spans: readonly Span[] | undefined, next: NextOccurrence): NextOccurrence {
   if (spans === undefined) return next;
   return (afterMs) =>

@@ -5,8 +5,9 @@ import { CONSUMER_OPTIONS, PRODUCER_OPTIONS } from "../options";
 import { readRecord } from "../producer/read-record";
 import { invalid } from "../share/read-share-options";
 import { warnOnce } from "../warn-once";
-import { CRON_DIALECTS, dialectAdvice, translateCron } from "./dialects";
+import { CRON_DIALECTS } from "./dialects";
 import { occurrencesOf } from "./occurrences";
+import { readCron } from "./read-cron";
 import type { Declaration } from "./stored-schedule";
 
 export type AnyScheduleOptions = ScheduleOptions | QueueScheduleOptions;
@@ -66,34 +67,39 @@ export function readTopic(options: object | undefined): string | undefined {
 
 /** @throws KafkaClientError */
 export function readDeclaration(options: AnyScheduleOptions, topic: string | undefined): Declaration {
-  const { name, cron, timeZone = "UTC", missed = "latest", clock = "auto", key, value = null, headers } = options ?? {};
+  const {
+    name,
+    cron,
+    timeZone = "UTC",
+    missed = "latest",
+    clock = "cluster",
+    key,
+    value = null,
+    headers,
+  } = options ?? {};
   if (![topic, name, cron].every((text) => typeof text === "string" && text !== "")) {
     throw invalid('startSchedule: expected options, as in { topic: "emails", name: "digest", cron: "0 8 * * *" }');
   }
   if (!["latest", "all", "none"].includes(missed))
     throw invalid(`schedule ${name}: missed must be "latest", "all" or "none"`);
-  if (!["auto", "cluster", "local"].includes(clock))
-    warnOnce('clock of a schedule has no effect unless it is "cluster" or "local"');
-  const translated = readCron(options, timeZone);
+  if (!["cluster", "local"].includes(clock)) throw invalid(`schedule ${name}: clock must be "cluster" or "local"`);
+  const translated = readTiming(options, timeZone);
   const { draft } = readRecord({ topic: topic!, key, value, headers });
   const textOf = (bytes: Uint8Array | null | undefined) => (bytes ? Buffer.from(bytes).toString("base64") : null);
   const stored = (draft.headers ?? []).map((header) => ({ name: header.key, value: textOf(header.value) }));
   return { cron: translated, timeZone, missed, key: textOf(draft.key), value: textOf(draft.value), headers: stored };
 }
 
-/** Returns the expression in croner's syntax. */
-function readCron({ name, cron, dialect }: AnyScheduleOptions, timeZone: string): string {
+/** Returns the expression in the stored syntax. */
+function readTiming({ name, cron, dialect }: AnyScheduleOptions, timeZone: string): string {
   if (dialect !== undefined && !CRON_DIALECTS.includes(dialect))
     throw invalid(`schedule ${name}: dialect must be one of ${CRON_DIALECTS.join(", ")}`);
   try {
-    // croner would accept a date, and every start of the program after that date would then fail.
-    if (cron.includes(":")) throw new Error("for a single job at a given time, send a record with delayMs");
-    const translated = translateCron(cron, dialect ?? "croner");
+    const translated = readCron(cron, dialect);
     if (occurrencesOf({ cron: translated, timeZone })(Date.now()) === Infinity)
       throw new Error("it has no future occurrence");
     return translated;
   } catch (error) {
-    const reasons = [(error as Error).message, dialect ? undefined : dialectAdvice(cron)].filter(Boolean);
-    throw invalid(`schedule ${name}: "${cron}" in the time zone ${timeZone} is invalid: ${reasons.join("; ")}`);
+    throw invalid(`schedule ${name}: "${cron}" in the time zone ${timeZone} is invalid: ${(error as Error).message}`);
   }
 }

@@ -1,4 +1,4 @@
-// Compares a process's clock with the cluster's. `clock-roles.ts` decides which of them a schedule follows.
+// Gives schedules the cluster's time, which is the process's time corrected by the last comparison of the two clocks.
 import type { ScheduleOptions } from "../api";
 
 export type ClockSource = NonNullable<ScheduleOptions["clock"]>;
@@ -21,11 +21,10 @@ interface Comparison extends Instant {
 }
 
 export interface Reading {
-  readonly source: ClockSource;
-  /** The earlier of the process's time and the cluster's, in ms since the epoch. */
+  /** Unit: ms since the epoch. */
   readonly nowMs: number;
-  /** How much later the process's time is. */
-  readonly aheadMs: number;
+  /** The process's clock was set back since the last comparison, so `nowMs` may be too early, and waiting for a time may be too long. */
+  readonly wasSetBack: boolean;
   /** Whether the time may be used without another comparison. */
   readonly isChecked: boolean;
   readonly monotonicMs: number;
@@ -37,19 +36,16 @@ export class ScheduleClock {
 
   constructor(private readonly source: ClockSource) {}
 
-  get isBehind(): boolean {
-    return this.compared !== undefined && this.compared.aheadMs < 0;
-  }
-
   read(): Reading {
     const now = instant();
     const { compared, source } = this;
     const { wallMs, monotonicMs } = now;
-    if (compared === undefined || wasSetBetween(compared, now))
-      return { source, nowMs: wallMs, aheadMs: 0, isChecked: source === "local", monotonicMs };
-    const isChecked = monotonicMs - compared.monotonicMs < compared.validMs;
-    const aheadMs = Math.max(0, compared.aheadMs);
-    return { source, nowMs: wallMs - aheadMs, aheadMs, isChecked, monotonicMs };
+    if (compared === undefined) return { nowMs: wallMs, wasSetBack: false, isChecked: source === "local", monotonicMs };
+    const jumpMs = jumpBetween(compared, now);
+    const isChecked = Math.abs(jumpMs) <= TOLERANCE_MS && monotonicMs - compared.monotonicMs < compared.validMs;
+    // After a jump forward, the later of the two possible times makes a schedule compare the clocks no later than it is due.
+    const aheadMs = jumpMs > TOLERANCE_MS ? Math.min(0, compared.aheadMs) : compared.aheadMs;
+    return { nowMs: wallMs - aheadMs, wasSetBack: jumpMs < -TOLERANCE_MS, isChecked, monotonicMs };
   }
 
   /** A time that is not in the cluster's future even if the clock has just been set. Brokers may reject other timestamps (KIP-937). */
@@ -73,11 +69,10 @@ export class ScheduleClock {
     const before = instant();
     const clusterMs = await clusterTimeMs();
     const after = instant();
-    if (wasSetBetween(before, after)) return;
+    if (Math.abs(jumpBetween(before, after)) > TOLERANCE_MS) return;
     const isClose = clusterMs >= before.wallMs - TOLERANCE_MS && clusterMs <= after.wallMs + TOLERANCE_MS;
     const aheadMs = isClose ? 0 : after.wallMs - clusterMs;
-    if (!isClose && Math.abs(aheadMs - (this.compared?.aheadMs ?? 0)) > TOLERANCE_MS)
-      warn(warningOf(aheadMs, this.source));
+    if (!isClose && Math.abs(aheadMs - (this.compared?.aheadMs ?? 0)) > TOLERANCE_MS) warn(warningOf(aheadMs));
     const validMs = after.wallMs - before.wallMs > TOLERANCE_MS ? SLOW_COMPARISON_VALID_MS : COMPARISON_VALID_MS;
     this.compared = { ...after, aheadMs, validMs };
   }
@@ -87,18 +82,13 @@ function instant(): Instant {
   return { wallMs: Date.now(), monotonicMs: performance.now() };
 }
 
-/** Whether the wall clock has jumped between two instants, because it was set or the machine was suspended. */
-function wasSetBetween(before: Instant, after: Instant): boolean {
-  return Math.abs(after.wallMs - before.wallMs - (after.monotonicMs - before.monotonicMs)) > TOLERANCE_MS;
+/** How far the wall clock has jumped forward between two instants, because it was set or the machine was suspended. Unit: ms. */
+function jumpBetween(before: Instant, after: Instant): number {
+  return after.wallMs - before.wallMs - (after.monotonicMs - before.monotonicMs);
 }
 
-function warningOf(aheadMs: number, source: ClockSource): string {
-  const difference = `this machine's clock is ${Math.round(Math.abs(aheadMs) / 1000)} s`;
-  if (aheadMs < 0)
-    return `${difference} behind the cluster's, and this instance sends jobs by its own; correct the wrong clock`;
-  const effect =
-    source === "cluster"
-      ? "so jobs wait for the cluster's"
-      : "and applies unless another instance's agrees with the cluster's";
-  return `${difference} ahead of the cluster's, ${effect}; correct the wrong clock, or set clock to "local" in a test`;
+function warningOf(aheadMs: number): string {
+  const difference = `${Math.round(Math.abs(aheadMs) / 1000)} s ${aheadMs < 0 ? "behind" : "ahead of"}`;
+  const remedy = 'correct the wrong clock, or set clock to "local" in a test';
+  return `this machine's clock is ${difference} the cluster's, which the schedule follows; ${remedy}`;
 }

@@ -10,7 +10,7 @@ import type { Cluster } from "../cluster";
 import { pause } from "../retry";
 import { partitionName } from "../topic-partition";
 import type { Claim } from "./contest";
-import { decodeSchedule, type StoredSchedule } from "./stored-schedule";
+import { decodeSchedule, isSchedule, type StoredSchedule } from "./stored-schedule";
 
 export const TOPIC_PREFIX = "schedules.";
 
@@ -58,8 +58,9 @@ export class ScheduleLog {
     this.topic = `${TOPIC_PREFIX}${queueTopic}`;
   }
 
+  /** The names of the schedules, without the keys of foreign records. */
   get names(): string[] {
-    return [...this.values.keys()];
+    return [...this.values].flatMap(([name, text]) => (isSchedule(text) ? name : []));
   }
 
   has(name: string): boolean {
@@ -78,19 +79,15 @@ export class ScheduleLog {
 
   /**
    * Whether the log exists without its queue's topic. Any topic may have a name such as `schedules.trains`, so its first records
-   * must be schedules.
+   * must include a schedule, unless compaction has left only tombstones there.
    */
   async isOrphaned(): Promise<boolean> {
     if ((await this.hasTopic(this.queueTopic)) || !(await this.exists())) return false;
     const at = { topic: this.topic, partition: 0 };
     const offset = (await listOffsets(this.cluster, [at], "earliest")).get(partitionName(at))!;
     const { records } = await readRecords(this.cluster, { ...at, offset }, { bytesMax: READ_BYTES });
-    try {
-      for (const { value } of records) if (value !== null) decodeSchedule(String(value), this.topic);
-      return true;
-    } catch {
-      return false;
-    }
+    const texts = [...records].flatMap(({ value }) => (value === null ? [] : String(value)));
+    return texts.length === 0 || texts.some(isSchedule);
   }
 
   /** The topic gets as many replicas as the queue. Rejects if the queue does not exist. */

@@ -1,6 +1,5 @@
 // Lets all schedules of a process that have the same client options share their connections.
-import { createHash, randomUUID } from "node:crypto";
-import { hostname } from "node:os";
+import { randomUUID } from "node:crypto";
 import type { ProducerOptions, ScheduleOptions } from "../api";
 import { Cluster } from "../cluster";
 import type { Instance } from "./local-schedule";
@@ -29,7 +28,6 @@ export class Scheduler {
       producerOptions: producerOptionsOf(client),
       clock: new ScheduleClock(clock),
       writer: randomUUID(),
-      processId: createHash("sha256").update(`${hostname()}:${process.pid}`).digest().toString("base64", 0, 9),
       transactions: new TransactionSlots(),
     };
     schedulers.add(this.reference);
@@ -41,7 +39,7 @@ export class Scheduler {
    */
   static of(client: ProducerOptions, given: Omit<ScheduleOptions, "topic">): Scheduler {
     const { clientId, timeoutMs, tls, sasl } = client;
-    const clock = given.clock === "local" || given.clock === "cluster" ? given.clock : "auto";
+    const clock = given.clock ?? "cluster";
     // Schedules share a scheduler if all parts of `identity` are the same: the settings by value, and the functions by reference.
     const settings = JSON.stringify([producerOptionsOf(client), clientId, timeoutMs, tls, sasl, clock]);
     // A method `token` may return other credentials for each object.

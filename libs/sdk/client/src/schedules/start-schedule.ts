@@ -1,7 +1,6 @@
 import type { ProducerOptions, QueueScheduleOptions, Schedule, ScheduleOptions } from "../api";
 import { readOptions } from "../options";
 import { warnOnce } from "../warn-once";
-import { dialectAdvice } from "./dialects";
 import type { Instance } from "./local-schedule";
 import { readDeclaration, readTopic, SCHEDULE_OPTIONS } from "./read-schedule-options";
 import { Scheduler } from "./scheduler";
@@ -17,10 +16,8 @@ export async function startSchedule(options: ScheduleOptions | QueueScheduleOpti
   const topic = readTopic(options)!;
   const declaration = readDeclaration(options, topic);
   const client = readOptions<ProducerOptions>("startSchedule", options, SCHEDULE_OPTIONS);
-  const { name, cron, dialect, signal, onWarning } = options;
+  const { name, signal, onWarning } = options;
   const instance = new RunningInstance({ topic, name, declaration, signal, onWarning });
-  const advice = dialect ? undefined : dialectAdvice(cron);
-  if (advice) instance.warn(`"${cron}" may not run when you expect: ${advice}`);
   return instance.start(Scheduler.of(client, options));
 }
 

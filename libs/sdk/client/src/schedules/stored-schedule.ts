@@ -14,21 +14,16 @@ export interface Declaration extends Timing {
   readonly headers: readonly { name: string; value: string | null }[];
 }
 
-/** The fields that undo the effects of a process whose clock is ahead of the cluster's, and which therefore sends jobs early. */
-interface Clocks {
-  /**
-   * The last process that has found its clock not to be ahead of the cluster's. Processes with a fast clock then follow the
-   * cluster's.
-   */
-  readonly witness?: string | undefined;
-  /** The time to which a witness moves the position back, if a fast clock has advanced it. */
-  readonly returnToMs?: number | undefined;
+/** What a schedule needs to recover from a clock that was ahead; see `movedBack`. */
+interface Corrections {
+  /** The last span whose missed occurrences got no job. */
+  readonly omitted?: Span | undefined;
   /** The occurrences that a fast clock has sent. They are skipped after the position has moved back. */
   readonly sentEarly?: readonly Span[] | undefined;
 }
 
 /** Times are in ms since the epoch. */
-export interface StoredSchedule extends Clocks {
+export interface StoredSchedule extends Corrections {
   readonly declaration: Declaration;
   /**
    * When the instance with this declaration started. If running instances declare a schedule differently, the latest one
@@ -45,7 +40,7 @@ export interface StoredSchedule extends Clocks {
   readonly writer: string;
 }
 
-interface Json extends Declaration, Clocks {
+interface Json extends Declaration, Corrections {
   readonly version: number;
   readonly untilMs: number;
   readonly writer: string;
@@ -54,16 +49,23 @@ interface Json extends Declaration, Clocks {
   /** A copy of the position, which shows that the other fields are current; see `decodeSchedule`. */
   readonly lastRunAsOfMs?: number | undefined;
   readonly triggerId?: string | undefined;
+  /** While this is set, an instance of release 0.7 with a fast clock follows the cluster's too. */
+  readonly witness?: string;
+  /** The correct position, if an instance of release 0.7 has followed its own fast clock. */
+  readonly returnToMs?: number;
 }
 
 /** A pause is stored by adding about 3,000 years to the position. */
 const PAUSE_SHIFT_MS = 1e14;
 
 export function encodeSchedule({ declaration, isPaused, untilMs, ...others }: StoredSchedule): string {
+  const sentEarly = others.sentEarly?.filter((span) => span.untilMs > untilMs);
   const json: Json = {
     version: 1,
     ...declaration,
     ...others,
+    sentEarly: sentEarly?.length ? sentEarly : undefined,
+    witness: "cluster",
     untilMs: isPaused ? untilMs + PAUSE_SHIFT_MS : untilMs,
     lastRunAsOfMs: untilMs,
   };
@@ -76,21 +78,26 @@ export function encodeSchedule({ declaration, isPaused, untilMs, ...others }: St
  */
 export function decodeSchedule(text: string, where: string): StoredSchedule {
   const json = parse(text);
-  if (typeof json?.version !== "number")
+  if (json === undefined)
     throw new KafkaClientError(`${where} is not a schedule; remove it`, KafkaError.INVALID_RECORD);
   if (json.version !== 1)
     throw new KafkaClientError(`${where} is of a later release; upgrade this client`, KafkaError.UNSUPPORTED_VERSION);
-  const { cron, timeZone, missed, key, value, headers, declaredMs = 0, triggerId, writer, witness, sentEarly } = json;
+  const { cron, timeZone, missed, key, value, headers, declaredMs = 0, triggerId, writer, omitted, sentEarly } = json;
   const declaration = { cron, timeZone, missed, key, value, headers };
   const isPaused = json.untilMs >= PAUSE_SHIFT_MS;
-  const untilMs = isPaused ? json.untilMs - PAUSE_SHIFT_MS : json.untilMs;
+  const storedMs = isPaused ? json.untilMs - PAUSE_SHIFT_MS : json.untilMs;
   // In a record that release 0.6 stored last, only the declaration, `untilMs` and `writer` are current. The other fields are
   // missing or outdated. If the position is exactly on an occurrence, that was the last run. Its jobs are not in `sentEarly`,
   // so moving the position back would repeat them.
-  const isOutdated = json.lastRunAsOfMs !== untilMs;
-  const lastRunMs = isOutdated && occurrencesOf(declaration)(untilMs - 1) === untilMs ? untilMs : json.lastRunMs;
-  const returnToMs = isOutdated ? undefined : json.returnToMs;
-  return { declaration, declaredMs, untilMs, isPaused, lastRunMs, triggerId, writer, witness, returnToMs, sentEarly };
+  const isOutdated = json.lastRunAsOfMs !== storedMs;
+  const lastRunMs = isOutdated && occurrencesOf(declaration)(storedMs - 1) === storedMs ? storedMs : json.lastRunMs;
+  const untilMs = isOutdated ? storedMs : Math.min(storedMs, json.returnToMs ?? Infinity);
+  return { declaration, declaredMs, untilMs, isPaused, lastRunMs, triggerId, writer, omitted, sentEarly };
+}
+
+/** Whether a record is a schedule of any release. Other programs may write to a topic such as `schedules.trains`. */
+export function isSchedule(text: string): boolean {
+  return parse(text) !== undefined;
 }
 
 /** Equal for equal declarations, in every process. */
@@ -106,7 +113,9 @@ export function nextRunMs({ declaration, untilMs, isPaused, sentEarly }: StoredS
 
 function parse(text: string): Json | undefined {
   try {
-    return JSON.parse(text) as Json;
+    const json = JSON.parse(text) as Json;
+    const hasPosition = typeof json.version === "number" && typeof json.untilMs === "number";
+    return hasPosition && typeof json.cron === "string" && Array.isArray(json.headers) ? json : undefined;
   } catch {
     return undefined;
   }

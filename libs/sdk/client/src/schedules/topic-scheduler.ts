@@ -26,11 +26,6 @@ export interface Shared {
   readonly producerOptions: ProducerOptions;
   readonly clock: ScheduleClock;
   readonly writer: string;
-  /**
-   * Unlike `writer`, this id outlasts the schedules, so that a process that sets its clock and starts them again is not its own
-   * witness.
-   */
-  readonly processId: string;
   readonly transactions: TransactionSlots;
 }
 
@@ -57,7 +52,6 @@ export class TopicScheduler implements Surroundings {
   readonly producerOptions: ProducerOptions;
   readonly clock: ScheduleClock;
   readonly writer: string;
-  readonly processId: string;
   private readonly entries = new Map<string, Entry>();
   /**
    * The waiting entries, with the time at which each was queued, on the monotonic clock. A pending call for each would need far
@@ -83,12 +77,11 @@ export class TopicScheduler implements Surroundings {
     this.producerOptions = shared.producerOptions;
     this.clock = shared.clock;
     this.writer = shared.writer;
-    this.processId = shared.processId;
     this.log = new ScheduleLog(shared.cluster, topic, {
       onSchedule: (name, { offset, timestampMs }) => {
         const occurrenceMs = this.entries.get(name)?.schedule.onRecord(offset);
         if (occurrenceMs === undefined) return;
-        this.sentByOther = { occurrenceMs, sentMs: Math.min(timestampMs, Date.now()) };
+        this.sentByOther = { occurrenceMs, sentMs: Math.min(timestampMs, this.clock.read().nowMs) };
       },
       onClaim: (claim) => this.entries.get(claim.name)?.schedule.onClaim(claim),
       onReset: () => this.entries.forEach(({ schedule }) => schedule.onReset()),

@@ -67,7 +67,7 @@ export async function transact(
     } while (!reading.isChecked);
     const change = decide(reading);
     if (change === undefined) return undefined;
-    const { timestampMs = reading.nowMs } = change;
+    const timestampMs = reading.nowMs;
     await producer.beginTransaction();
     const value = change.stored && encodeSchedule(change.stored);
     const [record, ...places] = await producer.send([

@@ -1,7 +1,7 @@
 // How the record of a schedule changes, and which jobs are sent with the change. No clock and no I/O.
 // The record holds the *declaration* (cron expression and job contents) and the *position*, `untilMs`: the time up to which all occurrences
 // are handled. Each function returns one transaction, or undefined if there is nothing to write.
-import { dueOccurrences } from "./occurrences";
+import { dueOccurrences, MISSED_AFTER_MS } from "./occurrences";
 import { type Declaration, digestOf, nextRunMs, type StoredSchedule } from "./stored-schedule";
 
 /** One transaction. */
@@ -10,8 +10,6 @@ export interface Change {
   readonly stored: StoredSchedule | null;
   /** The times of the jobs, which have the contents of `stored`. */
   readonly timesMs: readonly number[];
-  /** The timestamp of the records. By default, the earlier of the process's time and the cluster's. */
-  readonly timestampMs?: number;
   readonly isTriggered?: boolean;
   /** The first of the missed occurrences that get no job. */
   readonly omittedFromMs?: number | undefined;
@@ -21,8 +19,6 @@ export interface Change {
 
 export interface Moment {
   readonly nowMs: number;
-  /** The cluster's time, if it is earlier. */
-  readonly clusterMs?: number;
   readonly writer: string;
   /** How long the process was busy with other schedules. That time makes no occurrence count as missed. */
   readonly queuedMs?: number;
@@ -36,8 +32,7 @@ export interface Declared {
 
 export function create({ declaration, declaredMs }: Declared, { nowMs, writer }: Moment): Change {
   const neverRun = { isPaused: false, lastRunMs: undefined, triggerId: undefined };
-  const clocks = { witness: undefined, returnToMs: undefined, sentEarly: undefined };
-  return { stored: { declaration, declaredMs, untilMs: nowMs, writer, ...neverRun, ...clocks }, timesMs: [] };
+  return { stored: { declaration, declaredMs, untilMs: nowMs, writer, ...neverRun }, timesMs: [] };
 }
 
 /**
@@ -46,10 +41,10 @@ export function create({ declaration, declaredMs }: Declared, { nowMs, writer }:
  * late.
  */
 export function declare(before: StoredSchedule | undefined, declaration: Declaration, moment: Moment): Change {
-  const { nowMs, clusterMs = nowMs } = moment;
-  if (before === undefined) return create({ declaration, declaredMs: clusterMs }, moment);
+  const { nowMs } = moment;
+  if (before === undefined) return create({ declaration, declaredMs: nowMs }, moment);
   const { cron, timeZone } = before.declaration;
-  const declaredMs = Math.max(clusterMs, before.declaredMs + 1);
+  const declaredMs = Math.max(nowMs, before.declaredMs + 1);
   // A position in the future keeps its writer, which tells whether a test or a fast clock has moved it there.
   const writer = before.untilMs > nowMs ? before.writer : moment.writer;
   // The due jobs are sent with the old timing and the new contents. The new timing is stored after the last of them.
@@ -71,13 +66,32 @@ export function sendDue(
     queuedMs,
   );
   if (untilMs === before.untilMs) return undefined;
-  return { stored: { ...before, untilMs, lastRunMs: due.timesMs.at(-1) ?? before.lastRunMs, writer }, ...due };
+  const omitted =
+    due.omittedFromMs === undefined
+      ? before.omitted
+      : { afterMs: before.untilMs, untilMs: due.timesMs.length > 0 ? due.timesMs[0]! - 1 : untilMs };
+  const lastRunMs = due.timesMs.at(-1) ?? before.lastRunMs;
+  return { stored: { ...before, untilMs, omitted, lastRunMs, writer }, ...due };
+}
+
+/** Whether occurrences were omitted that are still in the future, which shows that the clock was ahead at that time. */
+export function hasOmittedEarly({ omitted }: Pick<StoredSchedule, "omitted">, nowMs: number): boolean {
+  return omitted !== undefined && nowMs < omitted.untilMs - MISSED_AFTER_MS;
+}
+
+/** Moves the position back to such occurrences, and keeps the jobs that were sent after them from being repeated. */
+export function movedBack(before: StoredSchedule, nowMs: number): StoredSchedule {
+  if (!hasOmittedEarly(before, nowMs)) return before;
+  const { afterMs, untilMs } = before.omitted!;
+  const sent = [...(before.sentEarly ?? []), { afterMs: untilMs, untilMs: before.untilMs }];
+  const sentEarly = sent.sort((a, b) => a.afterMs - b.afterMs);
+  return { ...before, untilMs: Math.max(afterMs, nowMs - MISSED_AFTER_MS), omitted: undefined, sentEarly };
 }
 
 /** Sends the next occurrence, even if it is in the future. */
 export function sendEarly(before: StoredSchedule, nowMs: number): Change | undefined {
   const nextMs = nextRunMs(before);
-  return sendDue({ ...before, returnToMs: undefined }, { nowMs: nextMs < Infinity ? nextMs : nowMs, writer: "" });
+  return sendDue(before, { nowMs: nextMs < Infinity ? nextMs : nowMs, writer: "" });
 }
 
 /**
@@ -97,8 +111,7 @@ export function pause(before: StoredSchedule): Change | undefined {
 export function resume(before: StoredSchedule, { nowMs }: Moment): Change | undefined {
   if (!before.isPaused) return undefined;
   const untilMs = Math.max(before.untilMs, nowMs);
-  const returnToMs = before.returnToMs === undefined ? undefined : Math.max(before.returnToMs, nowMs);
-  return { stored: { ...before, isPaused: false, untilMs, returnToMs }, timesMs: [] };
+  return { stored: { ...before, isPaused: false, untilMs }, timesMs: [] };
 }
 
 /** Sends an additional job, which replaces no occurrence. */
