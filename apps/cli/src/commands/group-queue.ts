@@ -20,8 +20,10 @@ export function groupCreateQueue(parent: Command, session: Session): void {
       parseDuration("--backoff", text),
     )
     .option("--retention <span>", "how long jobs are kept (default: 14d)", (text) => parseDuration("--retention", text))
-    .option("--deduplication <span>", "drop a job whose id another one has had within this time", (text) =>
-      parseDuration("--deduplication", text),
+    .option(
+      "--deduplication <span>",
+      "drop a job whose id another one has had within this time (default: 1h)",
+      (text) => parseDuration("--deduplication", text),
     )
     .option("--order-by-key", "run a job only when the earlier jobs with its key are finished")
     .addHelpText(

@@ -451,13 +451,15 @@ step("stops an application whose offsets are restored without its state", async 
 
 step("restores the position of a redrive without the id of the saved topic", async () => {
   const { save, load } = await scene("dlq.mails", 1);
+  const note = '{"sent":"1"}';
   const [saved] = await source.admin.describeTopics(["dlq.mails"]);
-  const position = { topic: "dlq.mails", partition: 0, offset: 1 };
-  await source.admin.commitOffsets("moldau-redrive:dlq.mails", [{ ...position, metadata: saved!.topicId }]);
+  const position = { topic: "dlq.mails", partition: 0, offset: 0 };
+  const metadata = `${saved!.topicId} ${note}`;
+  await source.admin.commitOffsets("moldau-redrive:dlq.mails", [{ ...position, metadata }]);
   await save();
   await load();
   expect(await target.admin.committedOffsets("moldau-redrive:dlq.mails")).toMatchObject([
-    { ...position, metadata: "" },
+    { ...position, metadata: ` ${note}` },
   ]);
 });
 

@@ -193,18 +193,22 @@ it.concurrent("a share consumer acknowledges single records, and reports a lock 
   expect(await cluster.metrics()).toMatch(/^moldau_share_group_dropped_records_total\{.*group="manual".*\} 1$/m);
 });
 
-it.concurrent("a new group says that it skips existing records, and a reset delivers them", async () => {
+it.concurrent("a new group starts at the beginning, reports deleted records, and can be reset", async () => {
   await queue("late", 5);
   const warnings: string[] = [];
   const options = { ...memberOf("late"), offsetReset: undefined, onWarning: (line: string) => warnings.push(line) };
   const first = createShareConsumer(options);
   await first.subscribe(["late"]);
-  expect(warnings).toEqual([expect.stringContaining("It skips the 5 records that exist")]);
   const late = { topic: "late", partition: 0 };
-  await until(async () => {
-    await producer.send({ ...late, value: "new" });
-    return (await first.poll(200, 1)).length > 0;
-  });
+  const [oldest] = await receive(first, 1);
+  expect([oldest!.offset, warnings]).toEqual([0, []]);
+  first.acknowledge(oldest!);
+  await first.commit();
+  await admin.deleteRecords([{ ...late, beforeOffset: 2 }]);
+  expect(deliveries(await receive(first, 1))).toEqual([[2, 1]]);
+  expect(warnings).toEqual(
+    isApacheKafka ? [] : [expect.stringContaining("1 unfinished records of late-0 were deleted")],
+  );
   const [group] = await admin.describeShareGroups(["late"]);
   expect(group!.members.map(({ assignment }) => assignment)).toEqual([[{ topic: "late", partitions: [0] }]]);
   const reset = () => admin.alterShareGroupOffsets("late", [{ ...late, offset: 2 }]);
@@ -215,7 +219,6 @@ it.concurrent("a new group says that it skips existing records, and a reset deli
   const second = createShareConsumer(options);
   await second.subscribe(["late"]);
   expect(deliveries(await receive(second, 1))).toEqual([[2, 1]]);
-  expect(warnings).toHaveLength(1);
   await second.close();
   expect(await admin.deleteShareGroupOffsets("late", ["late"])).toEqual([{ topic: "late", error: null }]);
   await admin.deleteGroup("late");
@@ -226,6 +229,23 @@ it.concurrent("a worker fails if its group is a consumer group", async () => {
   await queue("taken", 1);
   await admin.commitOffsets("taken", [{ topic: "taken", partition: 0, offset: 0 }]);
   await expect(workerOf("taken").run(() => undefined)).rejects.toThrow(/share group taken.*choose another groupId/);
+  await expect(admin.describeTopics(["dlq.taken"])).rejects.toThrow("dlq.taken");
+});
+
+it.concurrent("a worker gives its group a queue's settings, and keeps those that the group has", async () => {
+  const group = { type: "group", name: "plain:jobs" } as const;
+  await queue("plain", 1);
+  await admin.alterConfigs(group, { "share.isolation.level": "read_uncommitted" });
+  await using worker = workerOf("plain", { groupId: group.name, offsetReset: undefined });
+  void worker.run(() => Promise.reject(new RejectedJobError("never")));
+  await until(async () => (await readQueue(admin, group.name, Date.now()))?.deadLetters?.records === 1);
+  expect(
+    Object.fromEntries((await admin.describeConfigs(group)).map(({ name, value }) => [name, value])),
+  ).toMatchObject({
+    "share.isolation.level": "read_uncommitted",
+    "errors.deadletterqueue.topic.name": "dlq.plain_jobs",
+    ...(!isApacheKafka && { "moldau.share.retry.backoff.ms": "1000" }),
+  });
 });
 
 it.concurrent("a created queue counts its jobs before the first worker, and keeps its settings", async () => {

@@ -142,6 +142,22 @@ it.concurrent("sends only the rest after a run was killed, also of equal letters
   );
 });
 
+it.concurrent("omits the letters that were sent alone, also if such a run or the next one was killed", async () => {
+  const { topic, bury, run, arrived } = await topics("alone");
+  for (const value of ["a", "a", "b", "c", "d"]) await bury("__dlq.errors.", value, { "__dlq.errors.group": "g" });
+  const only = (offset: number) => [{ partition: 0, offset }];
+  await run({ only: only(0) });
+  await run({ only: only(2), groupId: "g" });
+  expect(await run({ dryRun: true })).toMatchObject({ sent: 3 });
+  for (const options of [{ only: only(4) }, {}]) {
+    const dying = killedAfter([0]);
+    void redrive({ admin, producer: dying }, { topic, ...options });
+    await dying.killed;
+  }
+  expect(await run()).toMatchObject({ sent: 1 });
+  expect((await arrived()).map((text) => text[0]).join("")).toBe("abdac");
+});
+
 it.concurrent("stops one of two runs that start together", async () => {
   const { bury, run, arrived } = await topics("concurrent");
   await bury("dead-letter.", "a");

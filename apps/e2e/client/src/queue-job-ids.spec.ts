@@ -7,7 +7,7 @@ import {
   type Producer,
 } from "@moldau/client";
 import { eventually } from "@moldau/e2e-support";
-import { redrive } from "@moldau/inspect";
+import { readQueue, redrive } from "@moldau/inspect";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 
 // Counts, job ids, and changes of many jobs. Each test has a queue of its own.
@@ -71,6 +71,26 @@ it.concurrent("drops duplicates through a change of leader, and tells where the 
   expect(ids).toEqual([undefined, "7"]);
 });
 
+it.concurrent("a job id deduplicates in a new queue, and is rejected where it would not", async () => {
+  const sendTwice = async (topic: string) => {
+    const job = { topic, value: "x", jobId: "a" };
+    return (await producer.send([job, job])).map(({ isDuplicate = false }) => isDuplicate);
+  };
+  for (const name of ["prepared", "used"]) await admin.createTopic({ name, partitions: 1 });
+  await producer.send({ topic: "used", value: "x" });
+  for (const name of ["new", "prepared", "used"]) await admin.createQueue({ name, partitions: 1 });
+  expect([await sendTwice("new"), await sendTwice("prepared")]).toEqual(some(2, () => [false, true]));
+  await expect(sendTwice("used")).rejects.toThrow("topic used does not deduplicate by jobId");
+  await expect(producer.send({ topic: "new", value: "x", jobId: 1.5 })).rejects.toThrow("jobId must be text");
+  await admin.createQueue({ name: "used", deduplicationMs: 0 });
+  await eventually(async () => expect(await sendTwice("used")).toEqual([false, false]));
+
+  await admin.createQueue({ name: "new", retentionMs: 60_000 });
+  const period = { name: "moldau.deduplication.ms", value: "60000" };
+  expect(await admin.describeConfigs({ type: "topic", name: "new" })).toContainEqual(expect.objectContaining(period));
+  await expect(admin.createQueue({ name: "new", deduplicationMs: HOUR_MS })).rejects.toThrow("raise retentionMs");
+});
+
 it.concurrent("enqueue keeps the delay and the id of a job", async () => {
   const topic = "enqueued";
   const queue = await admin.createQueue({ name: topic, partitions: 1, deduplicationMs: HOUR_MS });
@@ -87,7 +107,7 @@ it.concurrent("enqueue keeps the delay and the id of a job", async () => {
 
 it.concurrent("changes thousands of jobs by state and by id, and only those", async () => {
   const topic = "many";
-  await admin.createQueue({ name: topic, partitions: 1 });
+  await admin.createQueue({ name: topic, partitions: 1, deduplicationMs: 0 });
   const job = (jobId: number) => ({ topic, value: "x", jobId, deduplicationMs: 0, delayMs: (jobId % 2) * HOUR_MS });
   await producer.send(some(3_000, job));
   await expect(admin.cancelJobs(topic, { states: "delayed" } as never)).rejects.toThrow("expected a list of jobs");
@@ -115,6 +135,10 @@ it.concurrent("retries failed jobs by their ids, within their deduplication peri
   await expect(retry(["a", "d"])).rejects.toThrow("no failed job with the id d");
   expect(await retry(["c", "a"])).toMatchObject({ sent: 2 });
   expect((await admin.listJobs(topic)).map(({ jobId }) => jobId)).toEqual(["a", "c"]);
+  expect((await readQueue(admin, topic, Date.now()))?.deadLetters?.records).toBe(1);
+  await expect(retry(["c"])).rejects.toThrow("no failed job with the id c");
+  expect(await redrive({ admin, producer }, { groupId: topic })).toMatchObject({ sent: 1 });
+  expect((await admin.listJobs(topic)).map(({ jobId }) => jobId)).toEqual(["a", "c", "b"]);
 });
 
 it("rejects further ids when their memory is used up, and forgets none", async () => {

@@ -43,8 +43,16 @@ afterAll(async () => {
   rmSync(bucket, { recursive: true, force: true });
 });
 
+/** Without deduplication, records keep the timestamps that make them expire. */
 const createQueue = (name: string, orderByKey = false) =>
-  admin.createQueue({ name, partitions: 1, replicationFactor: 2, retentionMs: HOUR_MS, orderByKey });
+  admin.createQueue({
+    name,
+    partitions: 1,
+    replicationFactor: 2,
+    retentionMs: HOUR_MS,
+    orderByKey,
+    deduplicationMs: 0,
+  });
 const expired = (topic: string, value: string) => ({ topic, key: value, value, timestampMs: Date.now() - 2 * HOUR_MS });
 const offsetOf = async (topic: string, which: "earliest" | "latest") =>
   (await admin.listOffsets([{ topic, partition: 0 }], which)).get(`${topic}-0`);

@@ -112,7 +112,7 @@ async function deadLettersOf(admin: Admin, groupId: string): Promise<DeadLetterS
     if (described!.partitions.some(({ leader }) => leader < 0))
       return uncounted(`the dead-letter topic ${topic} has a partition without a leader`);
     const ranges = await pendingRanges(admin, described!, groupId);
-    const records = ranges.reduce((sum, { start, end }) => sum + end - start, 0);
+    const records = ranges.reduce((sum, { start, end, sent }) => sum + end - start - sent.size, 0);
     return { deadLetters: { topic, records }, deadLetterProblem: await disabledProblem(admin, topic) };
   } catch (error) {
     const { code, message } = error as Error & { code?: number };

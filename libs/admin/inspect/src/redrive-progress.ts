@@ -1,16 +1,25 @@
 // Stores how far a redrive has sent the dead letters of a topic back. The positions are the committed offsets of a consumer
 // group without members: one group for the whole topic, and one for each share group whose letters were sent back alone.
 //
-// The offset's metadata is `TOPIC_ID {"clusterId":…,"run":…,"sending":…}`. `run` is set while a run works on the partition, and
-// `sending` describes the records that it is about to send.
+// The offset's metadata is `TOPIC_ID {"clusterId":…,"run":…,"sending":…,"sent":…}`. `run` is set while a run works on the partition,
+// `sending` describes the records that it is about to send, and `sent` lists the letters after the position that were sent back alone.
 import { randomUUID } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import type { Admin, TopicDescription } from "@moldau/client";
-import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
+import {
+  decodeOffsets,
+  encodeOffsets,
+  readRedriveNote,
+  REDRIVE_GROUP_PREFIX,
+  REDRIVE_SENT_MAX,
+} from "@moldau/extensions";
 import { partitionName } from "@moldau/health";
 import { sleep } from "@moldau/timers";
 
 /** A run that has stored nothing for this long counts as killed. Its last requests have also arrived by then. */
 const SETTLE_MS = 2_000;
+/** The limit of `sent`, which leaves room for `sending` in the metadata. */
+const SENT_LENGTH_MAX = 1_800;
 
 /** The run has stopped at a letter, where the next run continues. */
 export class RedriveError extends Error {
@@ -22,8 +31,8 @@ export interface Sending {
   readonly start: number;
   /** Exclusive. */
   readonly end: number;
-  /** The timestamp that identifies a redriven record which is too large to get the redrive header. */
-  readonly timestampMs: number;
+  /** Records of at least this size may lack the redrive header, because they would not fit into their topic with it. Unit: bytes. */
+  readonly unmarkedBytesMin?: number | undefined;
   /** The end offsets of the target partitions before the first record was sent. */
   readonly targets: readonly [topic: string, partition: number, offset: number][];
 }
@@ -32,6 +41,12 @@ export interface Progress {
   readonly offset: number;
   readonly run?: string | undefined;
   readonly sending?: Sending | undefined;
+  /** The letters from `offset` on that have been sent back. */
+  readonly sent: ReadonlySet<number>;
+}
+
+export function canStore(sent: ReadonlySet<number>): boolean {
+  return sent.size <= REDRIVE_SENT_MAX && encodeOffsets(sent).length <= SENT_LENGTH_MAX;
 }
 
 /** Topic names have no colon, so the ids are unambiguous. */
@@ -53,11 +68,11 @@ export async function readProgress(
     progressGroupId(name, shareGroupId),
   )) {
     if (topic !== name) continue;
-    const [, id = metadata, note = "{}"] = /^(\S+) (\{.*)$/.exec(metadata) ?? [];
-    const { clusterId, ...rest } = JSON.parse(note) as Partial<Progress> & { clusterId?: string };
+    const { topicId: id, note } = readRedriveNote(metadata);
+    const { clusterId, sent = "", ...rest } = note;
     const isCopied = async () => clusterId !== undefined && clusterId !== (await admin.describeCluster()).clusterId;
     if (["", topicId, ...formerTopicIds].includes(id) || (await isCopied()))
-      progress.set(partition, { ...rest, offset });
+      progress.set(partition, { ...rest, offset, sent: decodeOffsets(sent) });
   }
   return progress;
 }
@@ -80,17 +95,17 @@ export class Claim {
     const found = await this.#read();
     if (found?.run !== undefined) {
       await sleep(SETTLE_MS);
-      if (JSON.stringify(await this.#read()) !== JSON.stringify(found)) throw this.#contested();
+      if (!isDeepStrictEqual(await this.#read(), found)) throw this.#contested();
     }
-    const progress = { offset: Math.max(start, found?.offset ?? 0), sending: found?.sending, run: this.#run };
+    const progress = { sent: new Set<number>(), ...found, offset: Math.max(start, found?.offset ?? 0), run: this.#run };
     await this.#write(progress);
     return progress;
   }
 
   /** `isLast` also ends the claim. */
-  async store({ offset, sending }: Progress, { isLast = false }: { isLast?: boolean } = {}): Promise<void> {
+  async store(progress: Progress, { isLast = false }: { isLast?: boolean } = {}): Promise<void> {
     if ((await this.#read())?.run !== this.#run) throw this.#contested();
-    await this.#write({ offset, sending, run: isLast ? undefined : this.#run });
+    await this.#write({ ...progress, run: isLast ? undefined : this.#run });
   }
 
   async #read(): Promise<Progress | undefined> {
@@ -98,10 +113,11 @@ export class Claim {
     return (await readProgress(this.admin, topic, shareGroupId)).get(partition);
   }
 
-  async #write({ offset, run, sending }: Progress): Promise<void> {
+  async #write({ offset, run, sending, sent }: Progress): Promise<void> {
     const { topic, partition, shareGroupId } = this.at;
     const clusterId = (this.#clusterId ??= (await this.admin.describeCluster()).clusterId);
-    const metadata = `${topic.topicId} ${JSON.stringify({ clusterId, run, sending })}`;
+    const later = encodeOffsets(sent.values().filter((each) => each >= offset));
+    const metadata = `${topic.topicId} ${JSON.stringify({ clusterId, run, sending, sent: later || undefined })}`;
     const position = { topic: topic.name, partition, offset, metadata };
     return this.admin.commitOffsets(progressGroupId(topic.name, shareGroupId), [position]);
   }
@@ -118,12 +134,12 @@ export interface PendingRange {
   end: number;
 }
 
-/** The part of each partition that has not been sent back, up to its current end. */
+/** The part of each partition after its position, up to its current end. `sent` has the letters in it that were sent back alone. */
 export async function pendingRanges(
   admin: Admin,
   topic: TopicDescription,
   shareGroupId?: string,
-): Promise<PendingRange[]> {
+): Promise<(PendingRange & { sent: ReadonlySet<number> })[]> {
   const partitions = topic.partitions.map(({ partition }) => ({ topic: topic.name, partition }));
   const [starts, ends, ofTopic, ofGroup] = await Promise.all([
     admin.listOffsets(partitions, "earliest"),
@@ -139,6 +155,12 @@ export async function pendingRanges(
       ofTopic.get(partition)?.offset ?? 0,
       ofGroup?.get(partition)?.offset ?? 0,
     );
-    return { partition, start: Math.min(start, end), end };
+    const sent = [ofTopic, ofGroup].flatMap((progress) => [...(progress?.get(partition)?.sent ?? [])]);
+    return {
+      partition,
+      start: Math.min(start, end),
+      end,
+      sent: new Set(sent.filter((each) => each >= start && each < end)),
+    };
   });
 }

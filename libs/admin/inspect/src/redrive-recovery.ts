@@ -4,7 +4,7 @@
 import { createHash } from "node:crypto";
 import { hasCode, KafkaError } from "@moldau/base";
 import { JOB_DEDUPLICATION_HEADER, JOB_DELAY_HEADER } from "@moldau/extensions";
-import type { Admin, IncomingRecord } from "@moldau/client";
+import type { Admin, IncomingRecord, OutgoingRecord } from "@moldau/client";
 import { partitionName } from "@moldau/health";
 import { deadLetterOrigin, REDRIVE_HEADER } from "./dead-letter";
 import { RedriveError, type Sending } from "./redrive-progress";
@@ -39,16 +39,17 @@ export async function* recordsIn(
   }
 }
 
-/** The offsets of the letters that have arrived, and the target topics that the user may not read. */
+/** The offsets of the letters that have arrived besides those in `sent`, and the target topics that the user may not read. */
 export async function findSent(
   admin: Admin,
   from: { topic: string; partition: number; shareGroupId: string | undefined },
-  sending: Sending,
+  { sending, sent }: { sending: Sending; sent: ReadonlySet<number> },
 ): Promise<{ offsets: Set<number>; unreadable: string[] }> {
   /** The offsets of the letters that have not been found yet, by the digest of their record. */
   const missing = new Map<string, number[]>();
   const restorer = new LetterRestorer(admin);
   for await (const letter of retained(admin, { ...from, ...sending })) {
+    if (sent.has(letter.offset)) continue;
     const origin = deadLetterOrigin(letter);
     if (origin === undefined || (from.shareGroupId !== undefined && origin.groupId !== from.shareGroupId)) continue;
     const content = await restorer.restore(letter, origin);
@@ -62,7 +63,8 @@ export async function findSent(
       for await (const record of retained(admin, { topic, partition, start, end: Infinity })) {
         if (missing.size === 0) return found;
         const isRedriven =
-          record.timestampMs === sending.timestampMs || record.headers.some(({ name }) => name === REDRIVE_HEADER);
+          sizeOf(record) >= (sending.unmarkedBytesMin ?? Infinity) ||
+          record.headers.some(({ name }) => name === REDRIVE_HEADER);
         const digest = isRedriven ? digestOf(record) : "";
         const equal = missing.get(digest);
         if (equal === undefined) continue;
@@ -85,6 +87,11 @@ async function* retained(admin: Admin, span: Span): AsyncGenerator<IncomingRecor
   const [starts, ends] = await Promise.all([admin.listOffsets([at], "earliest"), admin.listOffsets([at], "latest")]);
   const start = Math.max(span.start, starts.get(partitionName(at))!);
   yield* recordsIn(admin, { ...at, start, end: Math.min(span.end, ends.get(partitionName(at))!) }, "read_uncommitted");
+}
+
+/** The bytes of a record's key, value and header values. */
+export function sizeOf({ key, value, headers = [] }: Pick<OutgoingRecord, "key" | "value" | "headers">): number {
+  return [key, value, ...headers.map((header) => header.value)].reduce((sum, part) => sum + (part?.length ?? 0), 0);
 }
 
 function digestOf({ key, value, headers }: RecordContent): string {

@@ -10,8 +10,16 @@ import { partitionName } from "@moldau/health";
 import { lettersOfJobs, singleLetters } from "./chosen-letters";
 import { deadLetterOrigin, needsConnector, REDRIVE_HEADER, redrivesOf } from "./dead-letter";
 import { deadLetterTopicOf } from "./queue";
-import { Claim, type PendingRange, pendingRanges, readProgress, RedriveError, type Sending } from "./redrive-progress";
-import { findSent, recordsIn } from "./redrive-recovery";
+import {
+  canStore,
+  Claim,
+  type PendingRange,
+  pendingRanges,
+  readProgress,
+  RedriveError,
+  type Sending,
+} from "./redrive-progress";
+import { findSent, recordsIn, sizeOf } from "./redrive-recovery";
 import { LetterRestorer } from "./restore-letter";
 
 export interface RedriveOptions {
@@ -21,7 +29,7 @@ export interface RedriveOptions {
   groupId?: string | undefined;
   /** Sends the records to this topic instead of their own. */
   to?: string | undefined;
-  /** Only these letters, even if they were sent back or skipped before. The position does not move. */
+  /** Only these letters, even if they were sent back or skipped before. They no longer count as failed, and later runs omit them. */
   only?: readonly { partition: number; offset: number }[] | undefined;
   /** Like `only`, for the newest letter of each of these jobs that has not been sent back. */
   jobIds?: readonly (string | number)[] | undefined;
@@ -62,8 +70,8 @@ const GROUPS_CACHED = 1_000;
 
 interface EarlierRuns {
   position: number;
-  /** The letters after the position that an interrupted run has sent. */
-  sent?: ReadonlySet<number>;
+  /** The letters after the position that were sent alone, or by an interrupted run. */
+  sent: ReadonlySet<number>;
 }
 
 export interface RedriveClients {
@@ -90,24 +98,27 @@ export async function redrive(clients: RedriveClients, options: RedriveOptions):
     ? await singleLetters(admin, topic!, only)
     : jobIds && (await lettersOfJobs(admin, topic!, { groupId, jobIds }));
   const run = new Redrive(admin, producers, topic!, { ...options, isChosen: chosen !== undefined });
-  const ranges = chosen ?? (await pendingRanges(admin, topic!, groupId));
-  for (const range of ranges) await run.sendBack(range);
+  for (const range of await pendingRanges(admin, topic!, groupId)) {
+    const offsets = chosen?.filter(({ partition }) => partition === range.partition).map(({ offset }) => offset);
+    await (offsets === undefined ? run.sendBack(range) : run.sendChosen(range, offsets));
+  }
   return run.result;
 }
 
 /**
  * One run. It collects letters into a chunk, stores the chunk's target partitions, sends it, and moves the position. A `Claim`
- * keeps other runs off the partition. With `isChosen`, the user has selected the letters, and no position is stored.
+ * keeps other runs off the partition. With `isChosen`, the user has selected the letters, which are stored as sent and leave the position as it is.
  */
 class Redrive {
   readonly result: RedriveResult = { sent: 0, sentByTopic: [], skipped: 0, skippedLetters: [], isComplete: true };
   private readonly restorer: LetterRestorer;
   private readonly targets = new Map<string, TopicDescription>();
-  /** This field, `claim`, `position`, `sending` and `hasFailed` concern the current partition. */
+  /** This field, `claim`, `position`, `sending`, `sent` and `hasFailed` concern the current partition. */
   private readonly earlierRuns = new Map<string | undefined, EarlierRuns>();
   private claim: Claim | undefined;
   private position = 0;
   private sending: Sending | undefined;
+  private sent = new Set<number>();
   private hasFailed = false;
   private readonly chunk: { offset: number; record: OutgoingRecord }[] = [];
   private chunkBytes = 0;
@@ -125,11 +136,9 @@ class Redrive {
 
   async sendBack({ partition, start, end }: PendingRange): Promise<void> {
     if (start >= end || this.isOver()) return;
-    const { dryRun, isChosen, groupId: shareGroupId } = this.options;
-    this.claim = dryRun || isChosen ? undefined : new Claim(this.admin, { topic: this.topic, partition, shareGroupId });
-    // A user who may not commit learns that before any record is sent.
-    ({ offset: this.position, sending: this.sending } = (await this.claim?.take(start)) ?? { offset: start });
-    this.earlierRuns.clear();
+    await this.begin(partition, start);
+    // Only a run of chosen letters leaves a range that begins after the position. It cannot be extended to this run's chunks.
+    if (this.sending !== undefined && this.sending.start > this.position) await this.settleInterrupted(partition);
     let next = this.position;
     try {
       const span = { topic: this.topic.name, partition, start: next, end };
@@ -145,6 +154,48 @@ class Redrive {
     } finally {
       if (!this.hasFailed) await this.flush(partition, next, { isLast: true });
     }
+  }
+
+  /** Sends each letter as a chunk of its own, so that an interruption leaves only one in doubt. */
+  async sendChosen({ partition, start }: PendingRange, offsets: readonly number[]): Promise<void> {
+    if (offsets.length === 0 || this.isOver()) return;
+    await this.begin(partition, start);
+    const { sending, sent } = this;
+    await this.settleInterrupted(partition);
+    const later = offsets.filter((offset) => offset >= this.position);
+    if (!canStore(this.sent.union(new Set(later)))) {
+      await this.claim?.store({ offset: this.position, sending, sent }, { isLast: true });
+      const remedy = "send all of its letters back, or the oldest ones with a limit";
+      throw new RedriveError(
+        `${this.topic.name}-${partition} cannot record more letters that are sent back alone; ${remedy}`,
+      );
+    }
+    try {
+      for (const offset of offsets) {
+        if (this.isOver()) return;
+        const span = { topic: this.topic.name, partition, start: offset, end: offset + 1 };
+        for await (const letter of recordsIn(this.admin, span, "read_committed")) await this.add(letter);
+        await this.flush(partition, offset + 1);
+      }
+    } finally {
+      if (!this.hasFailed) await this.store({ isLast: true });
+    }
+  }
+
+  private async begin(partition: number, start: number): Promise<void> {
+    const { dryRun, groupId: shareGroupId } = this.options;
+    this.claim = dryRun ? undefined : new Claim(this.admin, { topic: this.topic, partition, shareGroupId });
+    // A user who may not commit learns that before any record is sent.
+    const { offset, sending, sent } = (await this.claim?.take(start)) ?? { offset: start, sent: [] };
+    [this.position, this.sending, this.sent] = [offset, sending, new Set(sent)];
+    this.earlierRuns.clear();
+  }
+
+  /** Replaces the range of an interrupted run with those of its letters that have arrived. */
+  private async settleInterrupted(partition: number): Promise<void> {
+    if (this.sending === undefined) return;
+    const { sent } = await this.readEarlierRuns(partition, this.options.groupId);
+    [this.sending, this.sent] = [undefined, new Set(sent)];
   }
 
   private get isChunkFull(): boolean {
@@ -189,7 +240,7 @@ class Redrive {
     if (!this.chunkTargets.has(partitionName(at))) this.chunkTargetsLength += at.topic.length + TARGET_OVERHEAD_LENGTH;
     this.chunkTargets.set(partitionName(at), at);
     this.chunk.push({ offset: letter.offset, record: { ...at, key, value, headers } });
-    this.chunkBytes += [key, value, ...headers.map((h) => h.value)].reduce((sum, part) => sum + (part?.length ?? 0), 0);
+    this.chunkBytes += sizeOf({ key, value, headers });
   }
 
   /** Whether an earlier run has sent the letter: one for the whole topic, or one for the letter's share group. */
@@ -197,19 +248,27 @@ class Redrive {
     for (const shareGroupId of groupId === null ? [undefined] : [undefined, groupId]) {
       const earlier = this.earlierRuns.get(shareGroupId) ?? (await this.readEarlierRuns(partition, shareGroupId));
       if (this.earlierRuns.size < GROUPS_CACHED) this.earlierRuns.set(shareGroupId, earlier);
-      if (offset < earlier.position || earlier.sent?.has(offset)) return true;
+      if (offset < earlier.position || earlier.sent.has(offset)) return true;
     }
     return false;
   }
 
   private async readEarlierRuns(partition: number, shareGroupId: string | undefined): Promise<EarlierRuns> {
     const { admin, topic, result } = this;
-    const { offset: position = 0, sending } = (await readProgress(admin, topic, shareGroupId)).get(partition) ?? {};
-    if (sending === undefined || sending.end <= this.position) return { position };
-    const { offsets, unreadable } = await findSent(admin, { topic: topic.name, partition, shareGroupId }, sending);
+    const {
+      offset: position = 0,
+      sending,
+      sent = new Set<number>(),
+    } = (await readProgress(admin, topic, shareGroupId)).get(partition) ?? {};
+    if (sending === undefined || sending.end <= this.position) return { position, sent };
+    const { offsets, unreadable } = await findSent(
+      admin,
+      { topic: topic.name, partition, shareGroupId },
+      { sending, sent },
+    );
     if (unreadable.length > 0)
       result.unreadableTopics = [...new Set([...(result.unreadableTopics ?? []), ...unreadable])];
-    return { position, sent: offsets };
+    return { position, sent: sent.union(offsets) };
   }
 
   /** Describes a target topic, and stops the run if it is missing. A producer would create it with the cluster's default settings. */
@@ -233,7 +292,8 @@ class Redrive {
     const chunk = this.chunk.splice(0);
     // Unless this call returns, the stored progress must stay as it is.
     this.hasFailed = true;
-    if (chunk.length > 0) await this.storeTargets(next);
+    if (chunk.length > 0)
+      await this.storeTargets({ start: this.options.isChosen ? next - 1 : this.position, end: next });
     this.chunkTargets.clear();
     this.chunkBytes = this.chunkTargetsLength = 0;
     const errors = await Promise.all(chunk.map(({ record }) => this.send(record)));
@@ -241,6 +301,7 @@ class Redrive {
       let error = errors[index];
       // A broker rejects a batch as a whole, so only a record that fails alone is the cause.
       if (isAboutRecord(error)) error = await this.sendAlone(record);
+      if (error === undefined && this.options.isChosen) this.sent.add(offset);
       if (error === undefined) continue;
       if (isAboutRecord(error)) {
         this.skip({ partition, offset }, error.message);
@@ -255,9 +316,9 @@ class Redrive {
   }
 
   /** Stores where the chunk's records can be found, in addition to those of an interrupted run. */
-  private async storeTargets(end: number): Promise<void> {
+  private async storeTargets(range: Pick<Sending, "start" | "end">): Promise<void> {
     if (this.claim === undefined) return;
-    const earlier = this.sending ?? { start: this.position, end, timestampMs: Date.now(), targets: [] };
+    const earlier = this.sending ?? { ...range, targets: [] };
     const known = new Set(earlier.targets.map(([topic, partition]) => partitionName({ topic, partition })));
     const added = [...this.chunkTargets.values()].filter((at) => !known.has(partitionName(at)));
     const ends = await this.admin.listOffsets(added, "latest");
@@ -267,13 +328,17 @@ class Redrive {
       ends.get(partitionName(at))!,
     ]);
     this.sending = { ...earlier, targets: [...earlier.targets, ...targets] };
-    await this.claim.store({ offset: this.position, sending: this.sending });
+    await this.store();
   }
 
   private async advance(offset: number, options: { isLast: boolean }): Promise<void> {
-    this.position = offset;
+    if (!this.options.isChosen) this.position = offset;
     if (offset >= (this.sending?.end ?? 0)) this.sending = undefined;
-    await this.claim?.store({ offset, sending: this.sending }, options);
+    await this.store(options);
+  }
+
+  private async store(options?: { isLast: boolean }): Promise<void> {
+    await this.claim?.store({ offset: this.position, sending: this.sending, sent: this.sent }, options);
   }
 
   /**
@@ -283,9 +348,16 @@ class Redrive {
   private async sendAlone(record: OutgoingRecord): Promise<Error | undefined> {
     const { producer, compressing } = this.producers;
     const headers = record.headers!.filter(({ name }) => name !== REDRIVE_HEADER);
-    const uncounted = { ...record, headers, timestampMs: this.sending?.timestampMs };
+    const uncounted = { ...record, headers };
     let error: Error | undefined;
     for (const form of [record, uncounted]) {
+      if (form === uncounted && this.sending !== undefined) {
+        this.sending = {
+          ...this.sending,
+          unmarkedBytesMin: Math.min(sizeOf(form), this.sending.unmarkedBytesMin ?? Infinity),
+        };
+        await this.store();
+      }
       for (const sink of compressing === undefined ? [producer] : [producer, compressing]) {
         error = await this.send(form, sink);
         if (error === undefined || !hasCode(error, KafkaError.MESSAGE_TOO_LARGE)) return error;

@@ -11,6 +11,7 @@ export * from "./commit-requests";
 export * from "./connect-records";
 export * from "./health-checks";
 export * from "./job-queues";
+export * from "./redrive-notes";
 export * from "./lost-offsets";
 export * from "./mirror-properties";
 export * from "./mirrors";

@@ -9,6 +9,8 @@ export const JOB_ID_BYTES_MAX = 512;
 
 /** A topic's key: for how long the id of a record rejects later records with the same id. */
 export const DEDUPLICATION_KEY = "moldau.deduplication.ms";
+/** A queue that deduplicates sets this key of its topic to LogAppendTime. */
+export const TIMESTAMP_TYPE_KEY = "message.timestamp.type";
 /** A record header with decimal digits, which shortens that period for one record. With 0, the record is not deduplicated. */
 export const JOB_DEDUPLICATION_HEADER = DEDUPLICATION_KEY;
 

@@ -64,7 +64,8 @@ export async function checkStates(tester: Tester): Promise<void> {
 
   await tester.check("a queue whose jobs are not due yet is not behind", async () => {
     const topic = "reminders";
-    await admin.createQueue({ name: topic, partitions: 1 });
+    // Without deduplication, the job keeps its timestamp.
+    await admin.createQueue({ name: topic, partitions: 1, deduplicationMs: 0 });
     await send(cluster, [{ topic, value: "job", timestampMs: Date.now() - 600_000, delayMs: HOUR_MS }]);
     await tester.open(cluster, `groups/${topic}`);
     await tester.seesFacts({ Delayed: "1", "Oldest job": /^1\d min$/ });

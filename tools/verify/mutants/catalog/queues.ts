@@ -3,6 +3,7 @@ import type { Mutant } from "../mutant";
 const CORE = "libs/cores/share-partition/src";
 const BROKER = "libs/roles/broker/src/share";
 const CLIENT = "libs/sdk/client/src/share";
+const ADMIN = "libs/sdk/client/src/admin";
 const inModelTest = { arena: "cluster", profile: "queue" } as const;
 
 /** Faults against the promises of a job queue: only a job's own failure counts, no worker idles, and every job ends once. */
@@ -139,9 +140,63 @@ export const queueMutants: readonly Mutant[] = [
     name: "queue-redrive-repeats-interrupted-run",
     ...inModelTest,
     file: "libs/admin/inspect/src/redrive.ts",
-    find: " || earlier.sent?.has(offset)",
+    find: " || earlier.sent.has(offset)",
     replace: "",
     breaks: ["queue-redrive"],
     why: "a redrive can be killed between sending a record and storing its position",
+  },
+  {
+    name: "queue-repeats-job-sent-back-alone",
+    ...inModelTest,
+    file: "libs/admin/inspect/src/redrive.ts",
+    find: "this.sent.add(offset)",
+    replace: "void offset",
+    breaks: ["queue-redrive"],
+    why: "a letter that was sent back alone lies after the stored position",
+  },
+  {
+    name: "queue-worker-starts-at-the-end",
+    ...inModelTest,
+    file: `${ADMIN}/queue-settings.ts`,
+    find: '[OFFSET_RESET_KEY]: "earliest",',
+    replace: "",
+    breaks: ["queue-idle-worker"],
+    why: "jobs are sent before the first worker starts",
+  },
+  {
+    name: "queue-runs-aborted-jobs",
+    ...inModelTest,
+    file: `${ADMIN}/queue-settings.ts`,
+    find: '"share.isolation.level": "read_committed",',
+    replace: "",
+    breaks: ["queue-invented-job"],
+    why: "a share group reads aborted records by default",
+  },
+  {
+    name: "queue-worker-has-no-backoff",
+    ...inModelTest,
+    file: `${ADMIN}/queue-settings.ts`,
+    find: '[BACKOFF_KEY]: "1000"',
+    replace: "",
+    breaks: ["queue-early-job"],
+    why: "a short outage would use up all attempts",
+  },
+  {
+    name: "queue-does-not-deduplicate",
+    ...inModelTest,
+    file: `${ADMIN}/queue-topics.ts`,
+    find: "DEFAULT_DEDUPLICATION_MS = 3_600_000",
+    replace: "DEFAULT_DEDUPLICATION_MS = 0",
+    breaks: ["queue-deduplication", "queue-invented-job"],
+    why: "a retried request sends a job with the same id again",
+  },
+  {
+    name: "queue-schedule-follows-own-clock",
+    ...inModelTest,
+    file: "libs/sdk/client/src/schedules/scheduler.ts",
+    find: 'given.clock ?? "cluster"',
+    replace: 'given.clock ?? "local"',
+    breaks: ["queue-schedule"],
+    why: "the clock of an instance can be wrong",
   },
 ];

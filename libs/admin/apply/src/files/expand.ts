@@ -10,6 +10,8 @@ import {
   offerText,
   ownedTopicText,
   QUEUE_TOPIC_CONFIGS,
+  DEDUPLICATION_KEY,
+  TIMESTAMP_TYPE_KEY,
 } from "@moldau/extensions";
 import type { Acl, QuotaEntity } from "@moldau/client";
 import { aclName, aliasName, entityName, memberName } from "../planner/names";
@@ -95,7 +97,8 @@ const expanders: Expanders = {
     }
     const fields = fieldsFrom({ attempts, backoffMs, orderByKey });
     return [
-      { ...topic, implied: QUEUE_TOPIC_CONFIGS },
+      // The queue turns on deduplication in a new topic, if the cluster has it.
+      { ...topic, implied: QUEUE_TOPIC_CONFIGS, sharedKeys: [DEDUPLICATION_KEY, TIMESTAMP_TYPE_KEY] },
       { type: "queue", name: metadata.name, fields, initial: fieldsFrom({ replicas }), at: at() },
     ];
   },

@@ -32,6 +32,7 @@ import { FOR_OVERSIZED_RECORDS, RecordWriter } from "./record-writer";
 import { restorePartition, type Restoring } from "./restore-partition";
 import { inheritedValue, keepingLimits, largestReplicas, protectingConfigs } from "./retention";
 import { reviewSnapshot } from "./review-snapshot";
+import { redriveTranslationOf } from "./redrive-metadata";
 import { translationOf } from "./streams-metadata";
 import { withClosingAcls, writeTopicAcls } from "./write-acls";
 import { writeSettings } from "./write-settings";
@@ -226,16 +227,19 @@ async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, opti
   const { groups, shareGroups } = plan;
   for (const position of [...groups, ...shareGroups].flatMap(({ offsets }) => offsets))
     byName.get(nameOf(position))!.positions.push(position);
-  const translations = new Map(groups.flatMap(({ offsets }) => offsets.map((each) => [each, translationOf(each)])));
+  const translations = new Map(
+    groups.flatMap(({ groupId, offsets }) => {
+      const translate = groupId.startsWith(REDRIVE_GROUP_PREFIX) ? redriveTranslationOf : translationOf;
+      return offsets.map((each) => [each, translate(each)]);
+    }),
+  );
   for (const [commit, { positions }] of translations) byName.get(nameOf(commit))!.positions.push(...positions);
   await forEachAbortable(partitions, options, (partition, signal) => restorePartition(restoring, partition, signal));
 
   await forEachAbortable(groups, options, async ({ groupId, offsets }) => {
-    // A redrive ignores a position whose metadata has the id of another topic.
-    const isRedrive = groupId.startsWith(REDRIVE_GROUP_PREFIX);
     await restoring.admin.commitOffsets(
       groupId,
-      offsets.map((each) => ({ ...each, metadata: isRedrive ? "" : translations.get(each)!.metadata() })),
+      offsets.map((each) => ({ ...each, metadata: translations.get(each)!.metadata() })),
     );
     await awaitVisible(`the offsets of group ${groupId}`, options, async () => {
       const found = new Map((await restoring.admin.committedOffsets(groupId)).map((at) => [nameOf(at), at.offset]));

@@ -2,9 +2,10 @@ import type { ShareConsumerOptions } from "@moldau/client";
 import { ToolError } from "../tool-error";
 
 /** The client's options for the properties of Java's share consumer, and Java's defaults where the two differ. */
-export function shareSettings(
-  properties: ReadonlyMap<string, string>,
-): Pick<ShareConsumerOptions, "acquireMode" | "maxWaitMs" | "fetchBytesMax" | "rack"> & { maxRecords: number } {
+export function shareSettings(properties: ReadonlyMap<string, string>): Pick<
+  ShareConsumerOptions,
+  "acquireMode" | "maxWaitMs" | "fetchBytesMax" | "rack" | "configureGroup"
+> & { maxRecords: number } {
   const invalid = (key: string, why: string) =>
     new ToolError(`Invalid value ${properties.get(key)} for configuration ${key}: ${why}`);
   const number = (key: string): number | undefined => {
@@ -18,6 +19,7 @@ export function shareSettings(
   }
   return {
     acquireMode,
+    configureGroup: false,
     maxWaitMs: number("fetch.max.wait.ms"),
     fetchBytesMax: number("fetch.max.bytes"),
     rack: properties.get("client.rack") || undefined,

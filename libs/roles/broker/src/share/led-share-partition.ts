@@ -61,6 +61,7 @@ export class LedSharePartition implements RecordSource {
   #loading: Promise<void> | undefined;
   #isReading = false;
   #awaitsLease = false;
+  #deletedCount = 0;
   #logWait: ReadWait | undefined;
   #timer: { dueMs: number; timer: WheelTimer } | undefined;
   #usedMs: number;
@@ -123,6 +124,13 @@ export class LedSharePartition implements RecordSource {
 
   hasRecordsFor({ worker }: FetchPart): boolean {
     return (this.records?.nextOffset(0, worker) ?? Infinity) < readableOffset(this.hosted, this.#config.readCommitted);
+  }
+
+  /** The unfinished records that were deleted since the last call, which the member that continues after them reports. */
+  takeDeletedCount(): number {
+    const count = this.#deletedCount;
+    this.#deletedCount = 0;
+    return count;
   }
 
   dequeue(part: FetchPart): void {
@@ -282,6 +290,7 @@ export class LedSharePartition implements RecordSource {
     const { logStartOffset, name } = this.hosted;
     const skipped = records.onLogStartOffset(logStartOffset);
     if (skipped === 0) return;
+    this.#deletedCount += skipped;
     this.host.metrics.expiredRecords.cell(this.key.groupId, this.hosted.topic).value += skipped;
     void reportLostJobs(this.host.context, { groupId: this.key.groupId, topic: this.hosted.topic });
     this.host.log.warn(

@@ -97,6 +97,8 @@ export class ShareService {
     for (const written of pending) await written;
     opened.forEach((led, i) => {
       if (!(led instanceof LedSharePartition)) return;
+      const deletedRecords = results[i]!.acquired.length > 0 ? led.takeDeletedCount() : 0;
+      if (deletedRecords > 0) results[i]!.deletedRecords = deletedRecords;
       results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
       if (led.hosted.sampled) addSampled(results[i]!, led.hosted.sampled);
       if (!led.hosted.isRemoved) this.#count(led.hosted.topic, request.partitions[i]!, results[i]!);

@@ -1,11 +1,13 @@
 /**
  * DescribeShareGroupOffsets, versions 0–1 (KIP-932). Start offsets come from the shards of share state. v1 adds the lag
  * (KIP-1226), which comes from the leaders, as do Moldau's own queue figures. The lag is -1 while a leader is unavailable.
- * With Moldau's tagged field `listJobs`, the request instead lists the unfinished records of one partition.
+ * With Moldau's tagged field `listJobs`, the request instead lists the unfinished records of one partition. `includeConfigKeys` adds
+ * the keys that are set for the group, without their values, so that a member which may only read knows whether it is safe to start.
  */
 import { KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
 import type { KafkaCall } from "@moldau/contracts";
 import { mapInTurns } from "@moldau/host";
+import { ConfigResourceType } from "@moldau/metadata";
 import {
   type DescribeShareGroupOffsetsRequest,
   type DescribeShareGroupOffsetsResponse,
@@ -53,7 +55,10 @@ export const describeShareGroupOffsets: ApiHandler = async (call, context, signa
     if ("refused" in answer) return { groupId, errorCode: answer.refused };
     const asked = topics === null ? visibleTopics(call, context, answer.reply) : namedTopics(call, context, topics);
     const wants = { lag: call.apiVersion >= LAG_VERSION, figures: request.includeQueueFigures };
-    return describeGroup(context, groupId, asked, wants);
+    const described = await describeGroup(context, groupId, asked, wants);
+    if (!request.includeConfigKeys) return described;
+    const configKeys = [...context.image().configs(ConfigResourceType.GROUP, groupId).keys()];
+    return { ...described, listsConfigKeys: true, configKeys };
   });
   const nesting = ["groups", "topics", "partitions"];
   return encodeInTurns(call, context.clock, writeDescribeShareGroupOffsetsResponse, { groups }, nesting);

@@ -1,4 +1,5 @@
 import { BoundedMap, type Uuid } from "@moldau/base";
+import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import {
   type ClusterView,
   type GroupOverrides,
@@ -20,6 +21,7 @@ import {
   type TopicImage,
 } from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
+import { localName } from "@moldau/tenants";
 import { aliasReserving, fullNameOf, isOutdatedName, tenantNamed, tenantsOf } from "@moldau/tenants";
 import type { Matcher } from "../expressions/matcher";
 import { TopicExpressions } from "../expressions/topic-expressions";
@@ -146,7 +148,10 @@ export class ClusterTopics implements ClusterView {
       shareSessionTimeoutMs: numberOf(configs.get("share.session.timeout.ms")),
       shareHeartbeatIntervalMs: numberOf(configs.get("share.heartbeat.interval.ms")),
       streams: streamsOverridesOf(configs),
-      offsetsKeptSinceMs: offsetsMirroredUntilMs(this.image(), groupId),
+      // A redrive's position lasts as long as its topic. Without it, all dead letters would be sent back again.
+      offsetsKeptSinceMs: localName(this.image(), groupId).startsWith(REDRIVE_GROUP_PREFIX)
+        ? Infinity
+        : offsetsMirroredUntilMs(this.image(), groupId),
     };
   }
 

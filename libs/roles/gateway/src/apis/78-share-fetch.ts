@@ -200,6 +200,7 @@ function respond(
       currentLeader,
       records: result.records,
       acquiredRecords: result.acquired,
+      deletedRecords: (wantsExtensions && result.deletedRecords) || 0,
     };
   });
   return encodeResponse(call, writeShareFetchResponse, {

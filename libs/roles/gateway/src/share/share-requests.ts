@@ -263,6 +263,7 @@ function takeResult(item: ShareItem, reply: ShareResult): void {
   result.records = reply.records;
   result.acquired = reply.acquired;
   if (reply.sampled !== undefined) result.sampled = reply.sampled;
+  if (reply.deletedRecords !== undefined) result.deletedRecords = reply.deletedRecords;
   result.heldRecords = reply.heldRecords;
 }
 

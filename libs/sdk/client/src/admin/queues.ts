@@ -1,34 +1,24 @@
 // A job queue as a whole: its topic, its dead-letter topic and the settings of its share group.
 import { KafkaError } from "@moldau/base";
-import { DEDUPLICATION_KEY, QUEUE_TOPIC_CONFIGS } from "@moldau/extensions";
 import type { Queue, QueueOptions } from "../api";
 import { checkOptions } from "../check-options";
 import { isClientError, KafkaClientError } from "../client-error";
 import type { Cluster } from "../cluster";
 import { flag, readOption } from "../options";
-import { awaitGroupSettings, GROUP_SOURCE } from "../share/group-start";
 import { declarationOfQueue } from "../share/queue-record";
 import { count, invalid } from "../share/read-share-options";
 import { partitionName } from "../topic-partition";
-import { warnOnce } from "../warn-once";
 import { alterConfigs, describeConfigs } from "./configs";
 import { listOffsets } from "./list-offsets";
 import { changeWorkload } from "./pipeline";
+import { awaitSettings, BACKOFF_KEY, DEAD_LETTER_KEY, ownKeysOf, queueDefaults, type Settings } from "./queue-settings";
+import { ensureDeadLetterTopic, ensureJobTopic } from "./queue-topics";
 import { alterShareGroupOffsets, describeShareGroups } from "./share-groups";
-import { createTopic } from "./topics";
 
-type Settings = Record<string, string>;
-
-const DAY_MS = 86_400_000;
-const BACKOFF_KEY = "moldau.share.retry.backoff.ms";
 const BACKOFF_MAX_KEY = "moldau.share.retry.backoff.max.ms";
 const ORDER_KEY = "moldau.share.order.by.key";
 const SINGLE_KEY = "moldau.share.single.attempt";
 const PAUSED_KEY = "moldau.share.paused";
-const DEAD_LETTER_KEY = "errors.deadletterqueue.topic.name";
-/** A dead letter is larger than its job by its headers. */
-const LETTER_HEADER_BYTES = 64 * 1024;
-const INT32_MAX = 0x7fff_ffff;
 
 /** What to do if the cluster lacks a setting. */
 const remedies: Readonly<Settings> = {
@@ -60,7 +50,7 @@ const rules = {
  */
 export async function createQueue(cluster: Cluster, given: QueueOptions): Promise<Queue> {
   const options = readQueueOptions(given);
-  const { name, partitions, replicationFactor, retentionMs } = options;
+  const { name, replicationFactor } = options;
   const group = { type: "group", name } as const;
   const entries = await describeConfigs(cluster, group);
   const settings = groupChanges(options, entries);
@@ -68,34 +58,10 @@ export async function createQueue(cluster: Cluster, given: QueueOptions): Promis
   const hasChanges = Object.keys(settings).length > 0;
   if (hasChanges) await alterConfigs(cluster, group, settings, { validateOnly: true });
 
-  const chosen: Settings = retentionMs === undefined ? {} : { "retention.ms": String(retentionMs) };
-  const configs = { ...QUEUE_TOPIC_CONFIGS, ...chosen };
-  const deduplication = deduplicationSettings(options);
-  const topic = await ensureTopic(
-    cluster,
-    { name, partitions, replicationFactor, configs: { ...configs, ...deduplication } },
-    { ...chosen, ...deduplication },
-  ).catch(explainDeduplication);
-  if (options.deduplicationMs === 0 && topic.has(DEDUPLICATION_KEY))
-    await alterConfigs(cluster, { type: "topic", name }, { [DEDUPLICATION_KEY]: null });
-  const effectiveRetentionMs = retentionMs ?? Number(topic.get("retention.ms"));
-  if (effectiveRetentionMs >= 0 && effectiveRetentionMs < (options.deduplicationMs ?? 0))
-    warnOnce(`queue ${name}: a new leader forgets the ids of deleted jobs; raise retentionMs to deduplicationMs`);
-  const deadLetterBytesMax = Math.min(INT32_MAX, Number(topic.get("max.message.bytes")) + LETTER_HEADER_BYTES);
-  const required = { "errors.deadletterqueue.group.enable": "true" };
-  const deadLetterConfigs = {
-    ...configs,
-    ...required,
-    "retention.ms": `${30 * DAY_MS}`,
-    "max.message.bytes": `${deadLetterBytesMax}`,
-  };
+  const isMoldau = entries.some((entry) => entry.name === BACKOFF_KEY);
+  const jobBytesMax = await ensureJobTopic(cluster, options, { isMoldau });
   const deadLetterTopic = settings[DEAD_LETTER_KEY] ?? entries.find((entry) => entry.name === DEAD_LETTER_KEY)?.value;
-  if (deadLetterTopic)
-    await ensureTopic(
-      cluster,
-      { name: deadLetterTopic, partitions: 1, replicationFactor, configs: deadLetterConfigs },
-      required,
-    );
+  if (deadLetterTopic) await ensureDeadLetterTopic(cluster, { name: deadLetterTopic, replicationFactor, jobBytesMax });
 
   if (hasChanges) await changeGroup(cluster, name, settings);
   await startGroup(cluster, name);
@@ -117,7 +83,7 @@ export async function setQueuePaused(cluster: Cluster, groupId: string, isPaused
   const entries = await describeConfigs(cluster, { type: "group", name: groupId });
   checkSupported(groupId, settings, entries);
   // The cluster accepts settings for any group name, so a name with neither settings nor a group is rejected here.
-  if (!entries.some(({ source }) => source === GROUP_SOURCE) && !(await exists(cluster, groupId))) {
+  if (ownKeysOf(entries).size === 0 && !(await exists(cluster, groupId))) {
     throw new KafkaClientError(`there is no share group ${groupId}`, KafkaError.GROUP_ID_NOT_FOUND);
   }
   await changeGroup(cluster, groupId, settings);
@@ -133,34 +99,13 @@ function readQueueOptions(given: QueueOptions): QueueOptions {
   return Object.fromEntries(read) as QueueOptions;
 }
 
-/** With the broker's time in the records, a period does not depend on the clocks of producers. */
-function deduplicationSettings({ deduplicationMs }: QueueOptions): Settings {
-  if (!deduplicationMs) return {};
-  return { [DEDUPLICATION_KEY]: String(deduplicationMs), "message.timestamp.type": "LogAppendTime" };
-}
-
-/** Apache Kafka calls the key unknown, which does not tell the remedy. */
-function explainDeduplication(error: unknown): never {
-  const isUnknown = isClientError(error, KafkaError.INVALID_CONFIG) && /unknown/i.test(error.message);
-  if (!isUnknown || !error.message.includes(DEDUPLICATION_KEY)) throw error;
-  const what = `createQueue: deduplicationMs requires Moldau (${error.message})`;
-  throw new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION, { cause: error });
-}
-
 type Entries = Awaited<ReturnType<typeof describeConfigs>>;
 
 /** The given options, and the safe defaults for the keys that the group has not set itself. */
 function groupChanges({ name, attempts, backoffMs, orderByKey }: QueueOptions, entries: Entries): Settings {
   const known = new Map(entries.map((entry) => [entry.name, entry.value]));
-  const setByGroup = new Set(entries.filter(({ source }) => source === GROUP_SOURCE).map((entry) => entry.name));
-  const defaults = {
-    "share.auto.offset.reset": "earliest",
-    "share.isolation.level": "read_committed",
-    [DEAD_LETTER_KEY]: `dlq.${name}`,
-    "errors.deadletterqueue.copy.record.enable": "true",
-    [BACKOFF_KEY]: "1000",
-  };
-  const changes = new Map(Object.entries(defaults).filter(([key]) => !setByGroup.has(key)));
+  const setByGroup = ownKeysOf(entries);
+  const changes = new Map(Object.entries(queueDefaults(name)).filter(([key]) => !setByGroup.has(key)));
   const chosen = {
     "share.delivery.count.limit": attempts === 1 ? undefined : attempts,
     // True for one attempt. A larger number turns off a setting that the group has, and otherwise the key stays unset.
@@ -188,25 +133,7 @@ function checkSupported(groupId: string, settings: Settings, entries: Entries): 
 
 async function changeGroup(cluster: Cluster, name: string, settings: Settings): Promise<void> {
   await alterConfigs(cluster, { type: "group", name }, settings);
-  await awaitGroupSettings(cluster, name, settings);
-}
-
-/** A topic that exists gets only the `required` settings. Returns its configuration. */
-async function ensureTopic(cluster: Cluster, topic: Parameters<typeof createTopic>[1], required: Settings) {
-  // A retention that the caller has not chosen is a default, so it gives way to a policy's bound.
-  const adjustableConfigs = ["retention.ms", "retention.bytes"].filter((key) => !(key in required));
-  await createTopic(cluster, { ...topic, adjustableConfigs }).catch((error: unknown) => {
-    if (!isClientError(error, KafkaError.TOPIC_ALREADY_EXISTS)) throw error;
-  });
-  const resource = { type: "topic", name: topic.name } as const;
-  const entries = await cluster.retry(() => describeConfigs(cluster, resource));
-  const values = new Map(entries.map(({ name, value }) => [name, value]));
-  if (values.get("cleanup.policy")?.includes("compact")) {
-    throw invalid(`createQueue: ${topic.name} is compacted, which deletes jobs; set its cleanup.policy to delete`);
-  }
-  if (Object.keys(required).some((key) => values.get(key) !== required[key]))
-    await alterConfigs(cluster, resource, required);
-  return values;
+  await awaitSettings(cluster, { type: "group", name }, settings);
 }
 
 async function exists(cluster: Cluster, groupId: string): Promise<boolean> {

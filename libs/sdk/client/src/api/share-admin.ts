@@ -61,7 +61,8 @@ export interface QueueOptions {
   retentionMs?: number | undefined;
   /**
    * How long after a job with a `jobId` was written, further ones with that id are dropped. It sets the topic's
-   * `moldau.deduplication.ms`, and gives records the broker's time (`LogAppendTime`). Default: 0, for no deduplication.
+   * `moldau.deduplication.ms`, and gives records the broker's time (`LogAppendTime`). With 0, ids only identify jobs.
+   * Default for a new queue: 1 hour, or the retention if that is shorter.
    */
   deduplicationMs?: number | undefined;
 }

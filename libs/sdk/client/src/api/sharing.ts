@@ -31,7 +31,7 @@ export interface ShareMemberOptions extends ClientOptions {
   /**
    * Where the group starts in a partition that it has not read before. This option sets the group's
    * `share.auto.offset.reset` if that differs, which requires the AlterConfigs permission on the group. Without the
-   * option, the group's setting applies. Its default is "latest", and a new group then reports that it skips records.
+   * option, the group's setting applies, and a group without one gets "earliest".
    */
   offsetReset?: "earliest" | "latest" | undefined;
   /** The rack or zone of this member (`client.rack`). */
@@ -56,6 +56,11 @@ export interface ShareConsumerOptions extends ShareMemberOptions {
   acquireMode?: "record_limit" | "batch_optimized" | undefined;
   /** Renews the locks of records until they are acknowledged (KIP-1222). Default: false. */
   renewLocks?: boolean | undefined;
+  /**
+   * Makes the group start at the earliest record and read only committed ones, unless it has these settings itself. With false,
+   * it keeps Kafka's defaults, as with Java's share consumer. Default: true.
+   */
+  configureGroup?: boolean | undefined;
 }
 
 export interface ShareConsumer {

@@ -436,6 +436,10 @@ function needsLookUp(record: ProducerRecord, topic: TopicInfo): boolean {
 }
 
 /** Whether the record needs more partitions or a longer deduplication period than the cached metadata shows. */
-function expectsMore({ partition = 0, job }: ProducerRecord, { partitions, deduplicationMs = 0 }: TopicInfo): boolean {
-  return partition >= partitions.length || (job?.deduplicationMs ?? 0) > deduplicationMs;
+function expectsMore({ partition = 0, job }: ProducerRecord, { partitions, deduplicationMs }: TopicInfo): boolean {
+  if (partition >= partitions.length) return true;
+  if (job === undefined) return false;
+  return job.deduplicationMs === undefined
+    ? deduplicationMs === undefined
+    : job.deduplicationMs > (deduplicationMs ?? 0);
 }

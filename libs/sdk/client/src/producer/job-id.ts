@@ -7,7 +7,6 @@ import type { RecordHeader } from "@moldau/record-batch";
 import type { Header, RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
 import type { TopicInfo } from "../topic-info";
-import { warnOnce } from "../warn-once";
 
 export interface JobIdentity {
   readonly id: Buffer;
@@ -40,8 +39,7 @@ export function readJobIdentity({ jobId, deduplicationMs }: RecordToSend): JobId
   const text = jobIdText(jobId);
   if (text !== undefined) return { id: Buffer.from(text), deduplicationMs };
   if (deduplicationMs) throw rejected(`deduplicationMs needs a jobId, which is ${EXPECTED_ID}`);
-  // A field of this name may be the program's own.
-  if (jobId !== undefined && jobId !== null) warnOnce(`jobId of a record has no effect, unless it is ${EXPECTED_ID}`);
+  if (jobId !== undefined && jobId !== null) throw rejected(`jobId must be ${EXPECTED_ID}`);
   return undefined;
 }
 
@@ -59,19 +57,19 @@ export function isDeduplicated({ deduplicationMs }: JobIdentity, topic: TopicInf
   return (deduplicationMs ?? topic.deduplicationMs ?? 0) > 0;
 }
 
-/** Returns an error if the job cannot be deduplicated as requested. Warns if a job has an id but its topic does not deduplicate. */
+/** Returns an error if the job cannot be deduplicated as requested. An id requests that, unless the job or its topic has the period 0. */
 export function deduplicationProblem(
   job: JobIdentity,
   topic: TopicInfo,
   { acks }: { acks: number },
 ): Error | undefined {
   const { name, deduplicationMs: limitMs = 0 } = topic;
-  const remedy = `set deduplicationMs in createQueue, or the topic's ${DEDUPLICATION_KEY} (Moldau 0.7 or later)`;
+  const remedy = `set deduplicationMs in createQueue, or the topic's ${DEDUPLICATION_KEY} (Moldau only)`;
   if ((job.deduplicationMs ?? 0) > limitMs)
     return rejected(`deduplicationMs is longer than the period of topic ${name}, which is ${limitMs} ms; ${remedy}`);
   if (isDeduplicated(job, topic) && acks === 0) return rejected("a jobId is deduplicated only with acks of 1 or -1");
-  if (job.deduplicationMs === undefined && limitMs === 0)
-    warnOnce(`jobId of a record does not deduplicate it in this topic; ${remedy}, or send it with deduplicationMs: 0`);
+  if (job.deduplicationMs === undefined && topic.deduplicationMs === undefined)
+    return rejected(`topic ${name} does not deduplicate by jobId; ${remedy}, or send the job with deduplicationMs: 0`);
   return undefined;
 }
 

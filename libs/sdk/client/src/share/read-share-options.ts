@@ -26,7 +26,12 @@ const offsetResets = word("earliest", "latest");
 /** The options that a share group's member has in common with a consumer. */
 const CONSUMER_OPTIONS = ["groupId", "offsetReset", "rack", "maxWaitMs", "fetchBytesMax", "decompressedBytesMax"];
 const memberRules = { onAcknowledged: callback, onWarning: callback };
-const consumerRules = { ...memberRules, acquireMode: word("record_limit", "batch_optimized"), renewLocks: flag };
+const consumerRules = {
+  ...memberRules,
+  acquireMode: word("record_limit", "batch_optimized"),
+  renewLocks: flag,
+  configureGroup: flag,
+};
 const workerRules = {
   ...memberRules,
   concurrency: count(1),

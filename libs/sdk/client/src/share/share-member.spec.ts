@@ -2,12 +2,16 @@
 import { KafkaError } from "@moldau/base";
 import { until, useStallFreeTime } from "@moldau/e2e-support";
 import {
+  readDescribeConfigsRequest,
+  readDescribeShareGroupOffsetsRequest,
   readFindCoordinatorRequest,
   readMetadataRequest,
   readShareAcknowledgeRequest,
   readShareFetchRequest,
   readShareGroupHeartbeatRequest,
   type ShareAcknowledgeRequest,
+  writeDescribeConfigsResponse,
+  writeDescribeShareGroupOffsetsResponse,
   writeFindCoordinatorResponse,
   writeMetadataResponse,
   writeShareAcknowledgeResponse,
@@ -86,6 +90,15 @@ async function startQueue(count: number, script: Script = {}) {
     serve(calls.findCoordinator, readFindCoordinatorRequest, writeFindCoordinatorResponse, () => ({
       coordinators: [{ key: "g", nodeId: 1, host, port: node.port }],
     })),
+    serve(calls.describeConfigs, readDescribeConfigsRequest, writeDescribeConfigsResponse, () => ({ results: [{}] })),
+    serve(
+      shareCalls.describeOffsets,
+      readDescribeShareGroupOffsetsRequest,
+      writeDescribeShareGroupOffsetsResponse,
+      () => ({
+        groups: [{ groupId: "g" }],
+      }),
+    ),
     serve(shareCalls.heartbeat, readShareGroupHeartbeatRequest, writeShareGroupHeartbeatResponse, (request) => ({
       errorCode: script.onHeartbeat?.(request.memberEpoch) ?? 0,
       memberEpoch: 1,

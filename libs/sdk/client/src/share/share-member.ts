@@ -4,6 +4,7 @@
 // records back without using up a delivery attempt. Apache Kafka counts every release as an attempt.
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/timers";
+import { queueDefaults, READING_DEFAULTS } from "../admin/queue-settings";
 import type { ShareConsumerOptions, ShareRecord } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
@@ -13,8 +14,8 @@ import { isAuthenticationError } from "../security/authentication-error";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { warnOnce } from "../warn-once";
 import { type AcknowledgedRange, partitionKey, type SharePartition, UNUSED } from "./acknowledgements";
+import { configureGroup } from "./configure-group";
 import { type Demand, demandOf, NO_DEMAND } from "./demand";
-import { setOffsetReset, skippedRecordsWarning } from "./group-start";
 import type { Lease } from "./lease";
 import { Reclaims } from "./reclaims";
 import { shareCalls } from "./share-calls";
@@ -68,6 +69,10 @@ export class ShareMember implements SessionHost {
   private readonly sessions = new Map<number, ShareSession>();
   private readonly refresh: LeaderRefresh;
   private topics: readonly string[] = [];
+  /** The topics for which the group has its settings. The first fetch fixes where the group starts, so no other topic is fetched. */
+  private configuredTopics: readonly string[] = [];
+  /** The group has held this member back, so it is configured when the first assignment arrives. */
+  private awaitsAdmission = false;
   private assigned: ShareAssignment = [];
   private partitions: SharePartition[] = [];
   /** The leases that have unread records. */
@@ -106,6 +111,7 @@ export class ShareMember implements SessionHost {
       {
         onAssignment: (assignment) => {
           this.assigned = assignment;
+          if (this.awaitsAdmission) this.configure().catch((error: KafkaClientError) => taker.onFatal(error));
           this.route();
         },
         onError: (error, attempt, pauseMs) => this.report(error, attempt, pauseMs),
@@ -137,21 +143,16 @@ export class ShareMember implements SessionHost {
 
   async subscribe(topics: readonly string[]): Promise<void> {
     const { cluster } = this;
-    const { groupId, offsetReset } = this.options;
     const connection = await cluster.retry(() => cluster.anyConnection());
     if (connection.versionOf(shareCalls.heartbeat) === undefined) {
       const what = `${connection.address} does not support ShareGroupHeartbeat`;
       throw withoutShareGroups(new KafkaClientError(what, KafkaError.UNSUPPORTED_VERSION));
     }
     for (const topic of topics) await this.lookUp(topic);
-    if (offsetReset !== undefined) await setOffsetReset(cluster, groupId, offsetReset);
-    else {
-      // A member needs no permission to describe its group's configuration.
-      const warning = await skippedRecordsWarning(cluster, groupId, topics).catch(() => undefined);
-      if (warning !== undefined) this.warn(warning);
-    }
     this.topics = topics;
-    await this.membership.subscribe(topics);
+    // Joining comes first, so that neither a group of another type nor one that a mirror still copies is changed.
+    if (await this.membership.subscribe(topics)) await this.configure();
+    else this.awaitsAdmission = true;
   }
 
   /** The next acquired record whose lock has not expired. An expired lease stays, since a renewal may be in flight. */
@@ -263,6 +264,16 @@ export class ShareMember implements SessionHost {
     }
   }
 
+  private async configure(): Promise<void> {
+    const { topics, options } = this;
+    const { groupId, offsetReset } = options;
+    this.awaitsAdmission = false;
+    const defaults = this.worker ? queueDefaults(groupId) : options.configureGroup === false ? {} : READING_DEFAULTS;
+    await configureGroup(this.cluster, { groupId, topics, offsetReset, defaults });
+    this.configuredTopics = topics;
+    this.route();
+  }
+
   private async lookUp(topic: string): Promise<void> {
     const isMissing = (error: unknown) => isClientError(error, KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
     try {
@@ -290,6 +301,7 @@ export class ShareMember implements SessionHost {
     let isComplete = true;
     for (const { topicId, partitions } of this.assigned) {
       const topic = this.cluster.topicName(topicId);
+      if (topic !== undefined && !this.configuredTopics.includes(topic)) continue;
       for (const partition of partitions) {
         const leader = topic === undefined ? -1 : (this.cluster.topic(topic)?.partitions[partition]?.leader ?? -1);
         isComplete &&= leader >= 0;

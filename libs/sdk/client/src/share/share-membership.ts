@@ -47,18 +47,21 @@ export class ShareMembership {
     private readonly events: ShareMembershipEvents,
   ) {}
 
-  /** Resolves when the coordinator has the subscription, or has held the group for the whole timeout. */
-  async subscribe(topics: readonly string[]): Promise<void> {
+  /** Resolves when the coordinator has the subscription, or with false when it has held the group for the whole timeout. */
+  async subscribe(topics: readonly string[]): Promise<boolean> {
     this.topics = topics;
     this.hurriedMs = FIRST_INTERVAL_MS;
+    let isAdmitted = true;
     await this.beat().catch((error: unknown) => {
       // A mirrored group gets this error for as long as it has members in the source cluster.
       if (this.hasLeft || !isClientError(error, KafkaError.COORDINATOR_LOAD_IN_PROGRESS)) throw error;
+      isAdmitted = false;
       this.events.onWaiting(error);
     });
-    if (this.isStarted) return this.waker.wake();
+    if (this.isStarted) this.waker.wake();
+    else void this.run();
     this.isStarted = true;
-    void this.run();
+    return isAdmitted;
   }
 
   async leave(): Promise<void> {

@@ -296,6 +296,12 @@ export class ShareSession implements LeaseOwner, Supplier, LockHolder {
       for (const [key, data] of results) {
         const at = partitions.get(key);
         if (at === undefined) continue;
+        if (data.deletedRecords > 0) {
+          const gap = `${data.deletedRecords} unfinished records of ${partitionName(at)} were deleted`;
+          this.warn(
+            `${gap}; the group continues at the oldest record. Check the topic's retention and the group's lag`,
+          );
+        }
         if (data.errorCode !== 0) error = this.partitionFailed(at, data, response);
         else if (data.acquiredRecords.length > 0) acquired.push(this.addLease(at, data, response, terms));
       }

@@ -19,6 +19,8 @@ export function sleep(ms: number): Promise<void> {
 export class ClientProcesses {
   readonly #byOwner = new Map<Owner, SimulatedProcess>();
   readonly #sockets: Socket[] = [];
+  readonly #clocksAheadMs = new Map<Owner, number>();
+  readonly #now = Date.now;
   readonly #originals = { connect: net.connect, setTimeout: timers.setTimeout, setImmediate: timers.setImmediate };
 
   constructor(private readonly world: World) {
@@ -29,13 +31,15 @@ export class ClientProcesses {
     const sets = new Map<Owner, Set<unknown>>();
     const setOf = (owner: Owner) => sets.get(owner) ?? sets.set(owner, new Set()).get(owner);
     Object.defineProperty(globalThis, QUARANTINES, { configurable: true, get: () => setOf(world.time.current) });
+    Date.now = () => this.#now() + (this.#clocksAheadMs.get(world.time.current) ?? 0);
     Object.assign(net, { connect });
     Object.assign(timers, { setTimeout: sleep, setImmediate: () => new Promise((resolve) => setImmediate(resolve)) });
   }
 
-  spawn(): SimulatedProcess {
+  spawn({ clockAheadMs = 0 } = {}): SimulatedProcess {
     const process = new SimulatedProcess(FIRST_PROCESS_ID + this.#byOwner.size, 1);
     this.#byOwner.set(process.owner, process);
+    if (clockAheadMs !== 0) this.#clocksAheadMs.set(process.owner, clockAheadMs);
     this.world.network.attach(process);
     return process;
   }
@@ -52,6 +56,7 @@ export class ClientProcesses {
     const { connect, ...ofTimers } = this.#originals;
     Object.assign(net, { connect });
     Object.assign(timers, ofTimers);
+    Date.now = this.#now;
     Reflect.deleteProperty(globalThis, QUARANTINES);
   }
 }

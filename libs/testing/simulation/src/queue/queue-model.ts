@@ -94,7 +94,9 @@ export class QueueModel {
   }
 
   onWarning(message: string): void {
-    if (this.#slowUntilMs === 0 && this.#lossyUntilMs < 0) this.violation("queue-false-alarm", message);
+    const hadFault = this.#slowUntilMs > 0 || this.#lossyUntilMs >= 0;
+    if (!(message.includes("were deleted") ? this.deletedBelow.size > 0 : hadFault))
+      this.violation("queue-false-alarm", message);
   }
 
   onSending(job: PlannedJob): JobHistory {

@@ -42,9 +42,10 @@ const EVENTS = [
 ] as const;
 
 const OPERATOR_EVENTS = ["cancel job", "cancel job", "run job now", "kill schedulers"] as const;
+const PRODUCER_EVENTS = ["abort jobs", "repeat job id"] as const;
 
 export interface QueueEvent {
-  readonly kind: (typeof EVENTS)[number] | (typeof OPERATOR_EVENTS)[number];
+  readonly kind: (typeof EVENTS)[number] | (typeof OPERATOR_EVENTS)[number] | (typeof PRODUCER_EVENTS)[number];
   readonly atMs: number;
   readonly pick: number;
 }
@@ -53,6 +54,8 @@ export interface QueuePlan {
   readonly cluster: Plan;
   /** Neither the queue nor its workers have any option. The other fields then hold the defaults. */
   readonly hasDefaults: boolean;
+  /** Nobody calls `createQueue`, so the workers find a plain topic that already has jobs. */
+  readonly isImplicit: boolean;
   readonly lockMs: number;
   readonly partitions: number;
   readonly workers: number;
@@ -67,6 +70,8 @@ export interface QueuePlan {
   readonly events: readonly QueueEvent[];
   /** The instances that declare one schedule. */
   readonly schedulers: number;
+  /** The errors of their clocks, which repeat in the order of their starts. */
+  readonly clocksAheadMs: readonly number[];
   /** Decides everything in the second queue, whose jobs have ids. */
   readonly reminderSeed: number;
   /** With order by key: what happens while a handler blocks its worker. */
@@ -83,10 +88,13 @@ export function drawQueuePlan(seed: number): QueuePlan {
     atMs: Math.max(0, random.pick(near).atMs + random.below(400) - 200),
     pick: random.below(840),
   }));
-  return { ...plan, events: [...plan.events, ...added], schedulers: random.pick([0, 1, 2, 3]), reminderSeed: seed };
+  const schedulers = random.pick([0, 1, 2, 3]);
+  const produced = PRODUCER_EVENTS.map((kind) => ({ kind, atMs: random.pick(near).atMs, pick: random.below(840) }));
+  const clocksAheadMs = Array.from({ length: 5 }, () => random.pick([0, 0, 600_000, -600_000]));
+  return { ...plan, events: [...plan.events, ...added, ...produced], schedulers, clocksAheadMs, reminderSeed: seed };
 }
 
-function drawJobsAndFaults(seed: number): Omit<QueuePlan, "schedulers" | "reminderSeed"> {
+function drawJobsAndFaults(seed: number): Omit<QueuePlan, "schedulers" | "clocksAheadMs" | "reminderSeed"> {
   const random = new SeededRandom(seed ^ 0x71374491);
   const hasDefaults = seed % 2 === 0;
   const option = (chance: number) => random.chance(chance) && !hasDefaults;
@@ -126,7 +134,7 @@ function drawJobsAndFaults(seed: number): Omit<QueuePlan, "schedulers" | "remind
     backoffMs: random.pick([0, 200]),
     lockMs: SHORT_LOCK_MS,
     ...(hasDefaults && DEFAULTS),
-    ...{ hasDefaults, orderByKey, hasTimeout, hasTightLimits, bursts },
+    ...{ hasDefaults, isImplicit: seed % 4 === 2, orderByKey, hasTimeout, hasTightLimits, bursts },
     events: some(random.below(7), drawEvent).sort((a, b) => a.atMs - b.atMs),
   };
   if (!orderByKey || !hasTimeout) return { ...plan, whileBlocked: undefined };

@@ -4,11 +4,12 @@ import {
   type Admin,
   createAdmin,
   createProducer,
+  createTransactionalProducer,
   type Producer,
   type QueuedJob,
   type RecordSink,
 } from "@moldau/client";
-import { deadLetterOrigin, redrive } from "@moldau/inspect";
+import { deadLetterOrigin, readQueue, redrive } from "@moldau/inspect";
 import type { SimulatedProcess } from "../node/process";
 import { type Owner, SIMULATION, type VirtualTime } from "../time/virtual-time";
 import { World } from "../world";
@@ -25,6 +26,9 @@ const OUTAGE_MS = 2_000;
 /** Longer than the append of a dead letter waits for its replicas. */
 const STALL_MS = 6_500;
 const FAILOVER_MS = 5_000;
+/** The jobs that no burst has. The one of an aborted transaction is unknown to the model, so its run counts as invented. */
+const EXTRA_IDS = { early: 10_000, repeated: 10_001, aborted: 10_002 };
+const PLAIN_JOB = { script: "succeed", times: 0, durationMs: 0, delayMs: 0, key: null, isLarge: false } as const;
 
 export class QueueRun implements WorkerSurroundings {
   readonly world: World;
@@ -96,6 +100,7 @@ export class QueueRun implements WorkerSurroundings {
     await this.#createQueue();
     // This job holds back the start offset, until the operator skips it.
     await producer.send({ topic: QUEUE, partition: 0, value: "stuck", delayMs: 2 * RUN_MS_MAX });
+    await this.#send({ ...PLAIN_JOB, id: EXTRA_IDS.early });
     this.#schedulers = new Schedulers(this, this.#processes, admin);
     await this.#schedulers.start();
     const reminders = new Reminders(this, this.#processes, admin, (at) =>
@@ -104,6 +109,8 @@ export class QueueRun implements WorkerSurroundings {
     await reminders.create();
     this.#workersWanted = plan.workers;
     setInterval(() => this.#supervise(), 100);
+    // The operator needs the group and its dead-letter topic.
+    while (plan.isImplicit && model.jobs.get(EXTRA_IDS.early)!.runs === 0) await sleep(100);
     await Promise.all([
       sleep(ACTIVE_MS),
       reminders.operate(),
@@ -127,12 +134,26 @@ export class QueueRun implements WorkerSurroundings {
       await admin.alterShareGroupOffsets(QUEUE, [{ topic: QUEUE, partition: 0, offset: 1 }]);
     }
     const lag = await this.#lag();
+    await this.#redriveAlone(letters);
     await this.#killRedrive();
     for (const limit of [1, undefined, undefined])
       await redrive({ admin, producer }, { topic: LETTERS, groupId: QUEUE, limit });
     this.#workersWanted = 1;
     await this.#drain(Math.min(1, lag));
     model.checkRedrive(letters);
+  }
+
+  /** Sends the newest letter back, which then no longer counts as failed. */
+  async #redriveAlone(letters: readonly DeadLetter[]): Promise<void> {
+    if (letters.length === 0) return;
+    const only = [{ partition: 0, offset: letters.length - 1 }];
+    const { sent } = await redrive({ admin: this.#admin, producer: this.#producer }, { topic: LETTERS, only });
+    const failed = (await readQueue(this.#admin, QUEUE, Date.now()))?.deadLetters?.records;
+    if (failed !== letters.length - sent)
+      this.model.violation(
+        "queue-redrive",
+        `${failed} of ${letters.length} jobs count as failed after ${sent} were sent back`,
+      );
   }
 
   /** Starts a redrive, and kills it when its first record has arrived. */
@@ -156,7 +177,8 @@ export class QueueRun implements WorkerSurroundings {
   }
 
   async #createQueue(): Promise<void> {
-    const { partitions, attempts, backoffMs, orderByKey, hasTightLimits, hasDefaults, lockMs } = this.plan;
+    const { partitions, attempts, backoffMs, orderByKey, hasTightLimits, hasDefaults, isImplicit, lockMs } = this.plan;
+    if (isImplicit) return this.#admin.createTopic({ name: QUEUE, partitions, replicationFactor: 3 });
     if (hasDefaults) return void (await this.#admin.createQueue({ name: QUEUE, partitions, replicationFactor: 3 }));
     const group = { type: "group", name: QUEUE } as const;
     await this.#admin.alterConfigs(group, {
@@ -175,15 +197,38 @@ export class QueueRun implements WorkerSurroundings {
     this.model.checkIdle(Math.min(...[...workers].map((worker) => worker.freeSinceMs(this.#workersGone >= 2))));
   }
 
-  async #send(job: PlannedJob): Promise<void> {
+  async #send(job: PlannedJob, jobId?: string): Promise<void> {
     const { id, key, delayMs, isLarge } = job;
     const random = new SeededRandom(id);
     const largeBytes = MESSAGE_BYTES_MAX - (delayMs > 0 ? 100 : 78);
     const value = Buffer.from(Array.from({ length: isLarge ? largeBytes : 4 }, () => random.below(256)));
     value.writeInt32BE(id);
     const history = this.model.onSending(job);
-    history.place = await this.#producer.send({ topic: QUEUE, key, value, delayMs });
+    // Timestamps are out of order, as those of events are. A delay would count from them.
+    const timestampMs = Date.now() - (delayMs > 0 || isLarge ? 0 : random.pick([0, 0, 5, 7_200_000]));
+    history.place = await this.#producer.send({ topic: QUEUE, key, value, delayMs, timestampMs, jobId });
     if (history.runs === 0) history.readyMs = Math.max(history.notBeforeMs, performance.now());
+  }
+
+  /** The second job must not run. A plain topic rejects both. */
+  async #sendTwice(): Promise<void> {
+    const id = EXTRA_IDS.repeated;
+    if (!this.plan.isImplicit) await this.#send({ ...PLAIN_JOB, id }, "order-17");
+    const again = this.#producer.send({ topic: QUEUE, value: valueOf(id), jobId: "order-17" });
+    const outcome = await again.then(({ isDuplicate }) => (isDuplicate ? "dropped" : "written"), String);
+    if (
+      !outcome.includes(this.plan.isImplicit ? "does not deduplicate" : "dropped") &&
+      this.model.deletedBelow.size === 0
+    )
+      this.model.violation("queue-deduplication", `a job with a repeated id: ${outcome}`);
+  }
+
+  async #abortJobs(partition: number): Promise<void> {
+    await using producer = createTransactionalProducer({ bootstrap: this.bootstrap, transactionalId: QUEUE });
+    await producer.initTransactions();
+    await producer.beginTransaction();
+    await producer.send({ topic: QUEUE, partition, value: valueOf(EXTRA_IDS.aborted) });
+    await producer.abortTransaction();
   }
 
   async #apply({ kind, pick }: QueueEvent): Promise<void> {
@@ -221,6 +266,10 @@ export class QueueRun implements WorkerSurroundings {
         return this.#changeJob(kind === "cancel job" ? "cancel" : "run", pick);
       case "kill schedulers":
         return this.#schedulers.kill(pick);
+      case "abort jobs":
+        return this.#abortJobs(partition);
+      case "repeat job id":
+        return this.#sendTwice();
       case "retention":
         return this.#alone({ isLossy: false }, () => this.#deleteOlderHalf(partition));
     }
@@ -323,4 +372,10 @@ export class QueueRun implements WorkerSurroundings {
       };
     });
   }
+}
+
+function valueOf(id: number): Buffer {
+  const value = Buffer.alloc(4);
+  value.writeInt32BE(id);
+  return value;
 }

@@ -11,6 +11,7 @@ const CATCH_UP_MS = 8_000;
 export class Schedulers {
   #running: SimulatedProcess[] = [];
   #declaredMs = Infinity;
+  #starts = 0;
 
   constructor(
     private readonly around: WorkerSurroundings,
@@ -56,16 +57,20 @@ export class Schedulers {
 
   #replenish(): void {
     const { world, plan, model, bootstrap } = this.around;
-    const onWarning = (message: string) => (world.note(message), model.onWarning(message));
-    const declare = async () => {
+    const declare = async (clockAheadMs: number) => {
+      const onWarning = (message: string): void => {
+        world.note(message);
+        if (clockAheadMs === 0 || !message.includes("this machine's clock")) model.onWarning(message);
+      };
       // Schedules with equal client options would share their connections, although these are in different processes.
       const onEvent = () => undefined;
       await startSchedule({ bootstrap, topic: TOPIC, name: "tick", cron: "* * * * * *", onWarning, onEvent });
-      this.#declaredMs = Math.min(this.#declaredMs, Date.now());
+      this.#declaredMs = Math.min(this.#declaredMs, Date.now() - clockAheadMs);
     };
     while (this.#running.length < plan.schedulers) {
-      this.#running.push(this.processes.spawn());
-      world.time.after(0, () => void declare(), this.#running.at(-1)!.owner);
+      const clockAheadMs = plan.clocksAheadMs[this.#starts++ % plan.clocksAheadMs.length]!;
+      this.#running.push(this.processes.spawn({ clockAheadMs }));
+      world.time.after(0, () => void declare(clockAheadMs), this.#running.at(-1)!.owner);
     }
   }
 }

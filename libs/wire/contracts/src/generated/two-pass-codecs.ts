@@ -1744,7 +1744,8 @@ function sizeShareResult(message: ShareResult, sizes: EmbeddedSizes): number {
     stringFieldSize(message.errorMessage) +
     numberFieldSize(message.acknowledgeErrorCode) +
     stringFieldSize(message.acknowledgeErrorMessage) +
-    numberFieldSize(message.heldRecords);
+    numberFieldSize(message.heldRecords) +
+    optionalFieldSize(message.deletedRecords);
   for (const item of message.records) size += delimitedSize(item.length);
   for (const item of message.acquired) size += delimitedSize(sizes.set(sizes.reserve(), sizeAcquiredRange(item)));
   if (message.sampled !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
@@ -1763,6 +1764,7 @@ function writeShareResult(message: ShareResult, target: Buffer, position: number
     position = writeAcquiredRange(item, target, position);
   }
   position = writeNumberField(target, position, 0x38, message.heldRecords);
+  position = writeOptionalField(target, position, 0x40, message.deletedRecords);
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0x7a);
     position = writeVarint(target, position, sizes.next());
@@ -1780,6 +1782,7 @@ function readShareResult(reader: WireReader): ShareResult {
     records: [],
     acquired: [],
     heldRecords: 0,
+    deletedRecords: undefined,
     sampled: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
@@ -1794,6 +1797,7 @@ function readShareResult(reader: WireReader): ShareResult {
       reader.leave(outer);
     }
     else if (tag === 0x38) message.heldRecords = reader.int32();
+    else if (tag === 0x40) message.deletedRecords = reader.int64();
     else if (tag === 0x7a) {
       const outer = reader.enter();
       message.sampled = readSampledRecords(reader);

@@ -548,6 +548,7 @@ export interface ShareFetchResponsePartitionData {
   currentLeader: ShareFetchResponseLeaderIdAndEpoch;
   records: Uint8Array | null;
   acquiredRecords: ShareFetchResponseAcquiredRecords[];
+  deletedRecords: number;
   unknownTags?: TaggedField[];
 }
 
@@ -684,7 +685,7 @@ export function writeShareFetchResponse(writer: Writer, message: Draft<ShareFetc
 function readShareFetchResponseShareFetchableTopicResponse(reader: Reader, version: number): ShareFetchResponseShareFetchableTopicResponse {
   const topicId: Uuid = reader.uuid();
   let partitions: ShareFetchResponsePartitionData[];
-  const partitionsLength = reader.compactArrayLength(22, 352);
+  const partitionsLength = reader.compactArrayLength(22, 376);
   if (partitionsLength < 0) throw reader.nullError("partitions");
   {
     const list: ShareFetchResponsePartitionData[] = [];
@@ -731,8 +732,20 @@ function readShareFetchResponsePartitionData(reader: Reader, version: number): S
     for (let i = 0; i < acquiredRecordsLength; i++) list.push(readShareFetchResponseAcquiredRecords(reader, version));
     acquiredRecords = list;
   }
+  let deletedRecords: number = 0;
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      deletedRecords = reader.int64();
+      reader.endTag(tagEnd, "deletedRecords");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: ShareFetchResponsePartitionData = {
     partitionIndex,
     errorCode,
@@ -742,6 +755,7 @@ function readShareFetchResponsePartitionData(reader: Reader, version: number): S
     currentLeader,
     records,
     acquiredRecords,
+    deletedRecords,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -771,7 +785,20 @@ function writeShareFetchResponsePartitionData(writer: Writer, message: Draft<Sha
     writer.compactLength(acquiredRecords.length);
     for (const item of acquiredRecords) writeShareFetchResponseAcquiredRecords(writer, item, version);
   }
-  writer.unknownTags(message.unknownTags);
+  const deletedRecords = message.deletedRecords;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasDeletedRecords = deletedRecords !== undefined && deletedRecords !== 0;
+  if (hasDeletedRecords) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasDeletedRecords) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.int64(deletedRecords ?? 0);
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readShareFetchResponseLeaderIdAndEpoch(reader: Reader, _version: number): ShareFetchResponseLeaderIdAndEpoch {

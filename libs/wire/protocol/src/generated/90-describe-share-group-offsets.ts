@@ -7,6 +7,7 @@ import type { Writer } from "../writer";
 export interface DescribeShareGroupOffsetsRequest {
   groups: DescribeShareGroupOffsetsRequestGroup[];
   includeQueueFigures: boolean;
+  includeConfigKeys: boolean;
   unknownTags?: TaggedField[];
 }
 
@@ -34,6 +35,7 @@ export function readDescribeShareGroupOffsetsRequest(reader: Reader, version: nu
     groups = list;
   }
   let includeQueueFigures: boolean = false;
+  let includeConfigKeys: boolean = false;
   let unknownTags: TaggedField[] | null = null;
   const tagCount = reader.uvarint();
   if (tagCount > 0) reader.checkTags(tagCount);
@@ -45,11 +47,17 @@ export function readDescribeShareGroupOffsetsRequest(reader: Reader, version: nu
       includeQueueFigures = reader.bool();
       reader.endTag(tagEnd, "includeQueueFigures");
     }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      includeConfigKeys = reader.bool();
+      reader.endTag(tagEnd, "includeConfigKeys");
+    }
     else (unknownTags ??= []).push(reader.unknownTag(tag));
   }
   const message: DescribeShareGroupOffsetsRequest = {
     groups,
     includeQueueFigures,
+    includeConfigKeys,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -66,16 +74,25 @@ export function writeDescribeShareGroupOffsetsRequest(writer: Writer, message: D
     for (const item of groups) writeDescribeShareGroupOffsetsRequestGroup(writer, item, version);
   }
   const includeQueueFigures = message.includeQueueFigures;
+  const includeConfigKeys = message.includeConfigKeys;
   const kept = message.unknownTags;
   let tagCount = kept === undefined ? 0 : kept.length;
   const hasIncludeQueueFigures = includeQueueFigures !== undefined && includeQueueFigures !== false;
   if (hasIncludeQueueFigures) tagCount++;
+  const hasIncludeConfigKeys = includeConfigKeys !== undefined && includeConfigKeys !== false;
+  if (hasIncludeConfigKeys) tagCount++;
   writer.uvarint(tagCount);
   let keptAt = 0;
   if (hasIncludeQueueFigures) {
     if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
     const mark = writer.beginTag(10000);
     writer.bool(includeQueueFigures ?? false);
+    writer.endTag(mark);
+  }
+  if (hasIncludeConfigKeys) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    writer.bool(includeConfigKeys ?? false);
     writer.endTag(mark);
   }
   if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
@@ -165,6 +182,8 @@ export interface DescribeShareGroupOffsetsResponseGroup {
   topics: DescribeShareGroupOffsetsResponseTopic[];
   errorCode: number;
   errorMessage: string | null;
+  listsConfigKeys: boolean;
+  configKeys: string[];
   unknownTags?: TaggedField[];
 }
 
@@ -196,7 +215,7 @@ export function readDescribeShareGroupOffsetsResponse(reader: Reader, version: n
   if (version < 0 || version > 1) throw versionError("DescribeShareGroupOffsetsResponse", version);
   const throttleTimeMs: number = reader.int32();
   let groups: DescribeShareGroupOffsetsResponseGroup[];
-  const groupsLength = reader.compactArrayLength(6, 168);
+  const groupsLength = reader.compactArrayLength(6, 216);
   if (groupsLength < 0) throw reader.nullError("groups");
   {
     const list: DescribeShareGroupOffsetsResponseGroup[] = [];
@@ -240,13 +259,39 @@ function readDescribeShareGroupOffsetsResponseGroup(reader: Reader, version: num
   }
   const errorCode: number = reader.int16();
   const errorMessage: string | null = reader.compactNullableString();
+  let listsConfigKeys: boolean = false;
+  let configKeys: string[] = [];
   let unknownTags: TaggedField[] | null = null;
-  unknownTags = reader.unknownTags();
+  const tagCount = reader.uvarint();
+  if (tagCount > 0) reader.checkTags(tagCount);
+  let tag = -1;
+  for (let i = 0; i < tagCount; i++) {
+    tag = reader.tag(tag);
+    if (tag === 10000) {
+      const tagEnd = reader.beginTag();
+      listsConfigKeys = reader.bool();
+      reader.endTag(tagEnd, "listsConfigKeys");
+    }
+    else if (tag === 10001) {
+      const tagEnd = reader.beginTag();
+      const configKeysLength = reader.compactArrayLength(1, 48);
+      if (configKeysLength < 0) throw reader.nullError("configKeys");
+      {
+        const list: string[] = [];
+        for (let i = 0; i < configKeysLength; i++) list.push(reader.compactString());
+        configKeys = list;
+      }
+      reader.endTag(tagEnd, "configKeys");
+    }
+    else (unknownTags ??= []).push(reader.unknownTag(tag));
+  }
   const message: DescribeShareGroupOffsetsResponseGroup = {
     groupId,
     topics,
     errorCode,
     errorMessage,
+    listsConfigKeys,
+    configKeys,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -267,7 +312,37 @@ function writeDescribeShareGroupOffsetsResponseGroup(writer: Writer, message: Dr
   writer.int16(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
-  writer.unknownTags(message.unknownTags);
+  const listsConfigKeys = message.listsConfigKeys;
+  const configKeys = message.configKeys;
+  const kept = message.unknownTags;
+  let tagCount = kept === undefined ? 0 : kept.length;
+  const hasListsConfigKeys = listsConfigKeys !== undefined && listsConfigKeys !== false;
+  if (hasListsConfigKeys) tagCount++;
+  const hasConfigKeys = configKeys !== undefined && configKeys.length > 0;
+  if (hasConfigKeys) tagCount++;
+  writer.uvarint(tagCount);
+  let keptAt = 0;
+  if (hasListsConfigKeys) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+    const mark = writer.beginTag(10000);
+    writer.bool(listsConfigKeys ?? false);
+    writer.endTag(mark);
+  }
+  if (hasConfigKeys) {
+    if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+    const mark = writer.beginTag(10001);
+    if (configKeys === undefined) {
+      writer.compactLength(0);
+    }
+    else {
+      writer.compactLength(configKeys.length);
+      for (const item of configKeys) {
+        writer.compactString(item);
+      }
+    }
+    writer.endTag(mark);
+  }
+  if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
 }
 
 function readDescribeShareGroupOffsetsResponseTopic(reader: Reader, version: number): DescribeShareGroupOffsetsResponseTopic {

@@ -102,6 +102,8 @@ export interface ShareResult {
   acquired: AcquiredRange[];
   /** The number of records that the holder has in this partition after the call. */
   heldRecords: number;
+  /** The unfinished records that were deleted since a fetch last reported some. Set only together with `acquired`. */
+  deletedRecords?: number | undefined;
   sampled?: SampledRecords | undefined;
 }
 
@@ -776,6 +778,7 @@ function createBaseShareResult(): ShareResult {
     records: [],
     acquired: [],
     heldRecords: 0,
+    deletedRecords: undefined,
     sampled: undefined,
   };
 }
@@ -802,6 +805,9 @@ export const ShareResult: MessageFns<ShareResult> = {
     }
     if (message.heldRecords !== 0) {
       writer.uint32(56).int32(message.heldRecords);
+    }
+    if (message.deletedRecords !== undefined) {
+      writer.uint32(64).int64(message.deletedRecords);
     }
     if (message.sampled !== undefined) {
       SampledRecords.encode(message.sampled, writer.uint32(122).fork()).join();
@@ -876,6 +882,14 @@ export const ShareResult: MessageFns<ShareResult> = {
             }
 
             message.heldRecords = reader.int32();
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.deletedRecords = longToNumber(reader.int64());
             continue;
           }
           case 15: {
