@@ -367,7 +367,7 @@ export const testkit: Definition = {
                         "type": "integer"
                       },
                       "jobId": {
-                        "description": "The id by which the job is found and cancelled, of at most 512 bytes. It becomes the header `moldau.job.id`. If the queue has `deduplicationMs`, a record is not written while a recent one of its partition has the same id. The id then chooses the partition of a record without a key.",
+                        "description": "The id by which the job is found and cancelled, of at most 512 bytes. It becomes the header `moldau.job.id`. A record is not written while a recent one of its partition has the same id, and the id chooses the partition of a record without a key. In a topic that does not deduplicate, the record is rejected, unless it or the queue has `deduplicationMs: 0`.",
                         "type": [ "integer", "string" ]
                       },
                       "deduplicationMs": {

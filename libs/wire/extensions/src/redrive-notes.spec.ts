@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { decodeOffsets, encodeOffsets, REDRIVE_SENT_MAX } from "./redrive-notes";
 
 it("keeps any set of offsets", () => {
