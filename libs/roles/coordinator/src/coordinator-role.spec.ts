@@ -320,6 +320,17 @@ describe("the coordinator role", () => {
     expect(reply.topics[0]!.partitions[0]!.errorCode).toBe(NONE);
   });
 
+  it("keeps the position of a redrive beyond the retention of offsets", async () => {
+    const one = await cluster.startCoordinator(1, { "offsets.retention.check.interval.ms": "20" });
+    cluster.assignAll(1, 1);
+    await one.ready();
+    const topics = [{ name: "orders", partitions: [{ partitionIndex: 0, committedOffset: 5, commitTimestamp: 1 }] }];
+    for (const groupId of ["moldau-redrive:orders", "g"])
+      await one.call({ ...apis.commit, version: 1 }, { groupId, topics });
+    await until(async () => (await fetched(one, "g")) === -1);
+    expect(await fetched(one, "moldau-redrive:orders")).toBe(5);
+  });
+
   it("appends waiting records as one batch", async () => {
     const one = await cluster.startCoordinator(1);
     cluster.assignAll(1, 1);

@@ -4,7 +4,6 @@ import type { ClientOptions, Queue, QueueScheduleOptions, ScheduleOptions } from
 import { CONSUMER_OPTIONS, PRODUCER_OPTIONS } from "../options";
 import { readRecord } from "../producer/read-record";
 import { invalid } from "../share/read-share-options";
-import { warnOnce } from "../warn-once";
 import { CRON_DIALECTS } from "./dialects";
 import { occurrencesOf } from "./occurrences";
 import { readCron } from "./read-cron";

@@ -26,7 +26,7 @@ it("has only unchanged calls on an API that is mapped in place, where calls are 
 
 /** Texts, ids and bytes that do not refer to a topic, a group or a transaction in any API. */
 const UNNAMED = `aclId assignorName authBytes clientHost clientId clientInstanceId clientSoftwareName clientSoftwareVersion clusterId
-  committedMetadata configurationKeys credentialId damageState documentation entityType failure feature groupInstanceId groupState
+  committedMetadata configKeys configurationKeys credentialId damageState documentation entityType failure feature groupInstanceId groupState
   groupType hmac host hostFilter instanceId leader logDir mechanism mechanisms member memberId metrics path processId protocolData
   protocolName protocolType rack rackId reason replicaDirectoryId requestedMetrics salt saltedPassword serverAssignor stateFilters
   statesFilter stores subtopologyId successors tokenId transactionState typesFilter unknownStateFilters uploadId voterDirectoryId`;
