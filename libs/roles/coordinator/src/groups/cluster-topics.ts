@@ -1,5 +1,4 @@
 import { BoundedMap, type Uuid } from "@moldau/base";
-import { REDRIVE_GROUP_PREFIX } from "@moldau/extensions";
 import {
   type ClusterView,
   type GroupOverrides,
@@ -21,10 +20,10 @@ import {
   type TopicImage,
 } from "@moldau/metadata";
 import { type Access, AclOperation, AclResourceType, type Requester } from "@moldau/security";
-import { localName } from "@moldau/tenants";
 import { aliasReserving, fullNameOf, isOutdatedName, tenantNamed, tenantsOf } from "@moldau/tenants";
 import type { Matcher } from "../expressions/matcher";
 import { TopicExpressions } from "../expressions/topic-expressions";
+import { isRedriveGroup } from "./redrive-groups";
 import { streamsOverridesOf } from "./streams-settings-of";
 
 /** Kafka's ConfigResource.Type of groups. */
@@ -149,7 +148,7 @@ export class ClusterTopics implements ClusterView {
       shareHeartbeatIntervalMs: numberOf(configs.get("share.heartbeat.interval.ms")),
       streams: streamsOverridesOf(configs),
       // A redrive's position lasts as long as its topic. Without it, all dead letters would be sent back again.
-      offsetsKeptSinceMs: localName(this.image(), groupId).startsWith(REDRIVE_GROUP_PREFIX)
+      offsetsKeptSinceMs: isRedriveGroup(this.image(), groupId)
         ? Infinity
         : offsetsMirroredUntilMs(this.image(), groupId),
     };

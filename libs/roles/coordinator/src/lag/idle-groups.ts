@@ -2,6 +2,7 @@
 import type { GroupState } from "@moldau/groups";
 import type { MetadataImage } from "@moldau/metadata";
 import { tenantOwning } from "@moldau/tenants";
+import { isRedriveGroup } from "../groups/redrive-groups";
 import { partitionsOf } from "../share/share-groups";
 
 interface IdleGroup {
@@ -48,7 +49,7 @@ function* idleGroups(states: readonly GroupState[], image: Pick<MetadataImage, "
     }
     for (const groups of [state.groups, state.consumerGroups, state.streamsGroups]) {
       for (const { groupId, members } of groups.values()) {
-        if (members.size > 0) continue;
+        if (members.size > 0 || isRedriveGroup(image, groupId)) continue;
         yield {
           groupId,
           tenant: tenantOwning(image, groupId)?.name,

@@ -11,6 +11,7 @@ describe("the lag of groups", () => {
     await one.ready();
     await commit(one, "billing", 60);
     await commit(one, "audit", 100);
+    await commit(one, "moldau-redrive:orders", 10);
     const asked = cluster.offsetsAsked.length;
     const endRequests = () =>
       cluster.offsetsAsked
@@ -29,6 +30,7 @@ describe("the lag of groups", () => {
     expect(text).toContain(`\nkafka_consumergroup_lag_seconds${labels("audit")} 0\n`);
     const seconds = Number(/kafka_consumergroup_lag_seconds\{group="billing".*\} (\S+)/.exec(text)?.[1]);
     expect(seconds).toBeGreaterThan(0);
+    await until(async () => !(await cluster.telemetry.metrics.render()).includes("moldau-redrive"));
     await cluster.stop();
   });
 

@@ -5,6 +5,7 @@ import { GroupFactsReader } from "./group-facts";
 import { registerLagMetrics } from "./lag-metrics";
 import { LagPoller, type LagPollerContext } from "./lag-poller";
 import { LagTracker } from "./lag-tracker";
+import { isRedriveGroup } from "../groups/redrive-groups";
 import { omittedGroups } from "./idle-groups";
 
 /** The metrics of one scrape share a selection of groups. */
@@ -15,15 +16,19 @@ export function startLag(
   base: Omit<LagPollerContext, "intervalMs" | "omitted">,
   { config, telemetry: { metrics }, clock, facts }: RoleContext<"coordinator">,
 ): { stop(): void; omitted: () => ReadonlySet<string> } {
-  let selection: { omitted: ReadonlySet<string>; atMs: number } | undefined;
-  function omitted(): ReadonlySet<string> {
+  let selection: { omitted: ReadonlySet<string>; overLimit: number; atMs: number } | undefined;
+  function select(): NonNullable<typeof selection> {
     const atMs = clock.monotonicMs();
     if (selection === undefined || atMs - selection.atMs >= SELECTION_KEPT_MS) {
-      const seriesMax = config.number("moldau.group.lag.idle.series.max");
-      selection = { atMs, omitted: omittedGroups([...base.states()], base.image(), seriesMax) };
+      const [states, image] = [[...base.states()], base.image()];
+      const omitted = omittedGroups(states, image, config.number("moldau.group.lag.idle.series.max"));
+      selection = { atMs, omitted, overLimit: omitted.size };
+      for (const { groups } of states)
+        for (const groupId of groups.keys()) if (isRedriveGroup(image, groupId)) omitted.add(groupId);
     }
-    return selection.omitted;
+    return selection;
   }
+  const omitted = () => select().omitted;
   const context = { ...base, omitted };
   const tracker = new LagTracker();
   registerLagMetrics(metrics, tracker, context);
@@ -33,7 +38,7 @@ export function startLag(
   const message = `coordinator ${subject} measures no lag, because moldau.group.lag.interval.ms is 0`;
   function findings(): HealthFinding[] {
     if (intervalMs === 0) return GROUP_CHECKS.map((check) => ({ check, level: "unsupported", subject, message }));
-    const count = omitted().size;
+    const count = select().overLimit;
     return count === 0 ? [] : [finding("idle-groups-omitted", { subject, nodeId: base.nodeId, count })];
   }
   facts?.provide(async () => ({ groups: await reader.read(), findings: findings() }));
