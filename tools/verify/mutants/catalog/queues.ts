@@ -169,7 +169,7 @@ export const queueMutants: readonly Mutant[] = [
     file: `${ADMIN}/queue-settings.ts`,
     find: '"share.isolation.level": "read_committed",',
     replace: "",
-    breaks: ["queue-invented-job"],
+    breaks: ["queue-invented-job", "queue-counts"],
     why: "a share group reads aborted records by default",
   },
   {
@@ -196,7 +196,7 @@ export const queueMutants: readonly Mutant[] = [
     file: "libs/sdk/client/src/schedules/scheduler.ts",
     find: 'given.clock ?? "cluster"',
     replace: 'given.clock ?? "local"',
-    breaks: ["queue-schedule"],
+    breaks: ["queue-schedule", "queue-false-alarm"],
     why: "the clock of an instance can be wrong",
   },
 ];
