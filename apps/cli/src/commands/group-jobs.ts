@@ -87,7 +87,7 @@ export function groupJobs(parent: Command, session: Session): void {
       ]);
       const head = ["JOB", "STATE", "ATTEMPTS", "SENT", "DUE", "KEY", "VALUE", ...(hasIds ? ["ID"] : [])];
       await session.print({ data, text: () => (rows.length === 0 ? "no jobs" : table(head, rows)) });
-      if (jobs.length === options.limit) await session.note(`for further jobs, add --after ${idOf(jobs.at(-1)!)}`);
+      if (jobs.length === limit) await session.note(`for further jobs, add --after ${idOf(jobs.at(-1)!)}`);
     });
 
   for (const [name, method, description, done] of [
