@@ -1,11 +1,13 @@
+import { type BatchHeader, hasDeleteHorizon, isLogAppendTime } from "./batch-header";
 import { cursorOf, type ReadOptions } from "./read-records";
 
-/** A search for the first record from `startOffset` on that has `timestamp`. Unless `exact` is set, a later timestamp matches too. */
+/** A search for the first record from `startOffset` on whose timestamp is at least `timestamp`. */
 export interface RecordSearch extends Omit<ReadOptions, "decompress"> {
   /** The whole batch. */
   bytes: Uint8Array;
   timestamp: number;
-  exact: boolean;
+  /** Asks for the first of the matching records that has the largest timestamp. */
+  largest?: boolean;
   startOffset: number;
 }
 
@@ -16,12 +18,21 @@ export interface FoundRecord {
 
 /** Throws if the batch cannot be read. */
 export function findRecord(search: RecordSearch, decompress?: ReadOptions["decompress"]): FoundRecord | undefined {
-  const { bytes, timestamp, exact, startOffset, maxBytes, maxRecordBytes } = search;
+  const { bytes, timestamp, largest, startOffset, maxBytes, maxRecordBytes } = search;
   const cursor = cursorOf(bytes, 0, { decompress, maxBytes, maxRecordBytes });
+  let found: FoundRecord | undefined;
   while (cursor.next()) {
-    if (cursor.offset < startOffset) continue;
-    if (exact ? cursor.timestamp !== timestamp : cursor.timestamp < timestamp) continue;
-    return { timestamp: cursor.timestamp, offset: cursor.offset };
+    if (cursor.offset < startOffset || cursor.timestamp < (found ? found.timestamp + 1 : timestamp)) continue;
+    found = { timestamp: cursor.timestamp, offset: cursor.offset };
+    if (!largest) break;
   }
-  return undefined;
+  return found;
+}
+
+/**
+ * Whether the header's maximum timestamp is below that of the first record, so that only the records tell their times. Sarama up
+ * to 1.45 sends -1. Validation corrects that, but logs and buckets still hold compressed batches that were not validated.
+ */
+export function understatesTimestamp({ attributes, baseTimestamp, maxTimestamp }: BatchHeader): boolean {
+  return maxTimestamp < baseTimestamp && !isLogAppendTime(attributes) && !hasDeleteHorizon(attributes);
 }

@@ -126,6 +126,16 @@ export class RecordCursor {
   headers(): RecordHeader[] {
     if (this.headerCount === 0) return [];
     const headers: RecordHeader[] = [];
+    this.readHeaders(headers);
+    return headers;
+  }
+
+  /** Throws what `headers` would throw, without allocating. */
+  checkHeaders(): void {
+    this.readHeaders(undefined);
+  }
+
+  private readHeaders(headers: RecordHeader[] | undefined): void {
     this.at = this.headersStart;
     for (let i = 0; i < this.headerCount; i++) {
       const keyLength = this.varint();
@@ -135,6 +145,7 @@ export class RecordCursor {
       const valueLength = this.varint();
       const valueStart = this.at;
       if (valueLength > 0) this.skip(valueLength);
+      if (headers === undefined) continue;
       let value: Uint8Array | null = null;
       if (valueLength > 0) value = this.bytes.subarray(valueStart, valueStart + valueLength);
       else if (valueLength === 0) value = EMPTY;
@@ -143,7 +154,6 @@ export class RecordCursor {
     if (this.at !== this.recordEnd) {
       throw new CorruptBatchError(`record ${this.index}: ${this.recordEnd - this.at} bytes remain after its headers`);
     }
-    return headers;
   }
 
   private skip(length: number): void {

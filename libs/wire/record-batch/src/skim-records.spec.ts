@@ -26,8 +26,11 @@ const anyRules: fc.Arbitrary<AppendRules> = fc.record({
 it("reads varints of up to four bytes, and leaves wider ones to the cursor", () => {
   const batchOf = (...deltas: number[]) =>
     buildBatch({ records: deltas.map((ms) => ({ key: null, value: new Uint8Array(9_000), timestamp: nowMs + ms })) });
-  expect(skimRecords(batchOf(0, -70, 2 ** 27 - 1), 3, false)).toEqual({ least: -70, most: 2 ** 27 - 1 });
-  expect(skimRecords(batchOf(0, 2 ** 27), 2, false)).toBeUndefined();
+  expect(skimRecords(batchOf(0, -70, 2 ** 27 - 1), Layout.records, 3, false)).toEqual({
+    least: -70,
+    most: 2 ** 27 - 1,
+  });
+  expect(skimRecords(batchOf(0, 2 ** 27), Layout.records, 2, false)).toBeUndefined();
 });
 
 it("changes no verdict, for whole batches and for damaged ones with a right CRC", async () => {

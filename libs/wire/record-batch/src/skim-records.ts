@@ -1,5 +1,3 @@
-import { Layout } from "./batch-header";
-
 /** The smallest and the largest timestamp delta of a batch's records. */
 export interface DeltaRange {
   readonly least: number;
@@ -16,16 +14,21 @@ const TOO_WIDE = 0x2000_0000;
 let width = 0;
 
 /**
- * Quickly checks an uncompressed batch for the usual case: `count` well-formed records with consecutive offset deltas from 0,
+ * Quickly checks the decompressed records from `start` on for the usual case: `count` well-formed records with consecutive offset deltas from 0,
  * and no varint above four bytes. Returns undefined for any other batch. That is no error: `RecordCursor` must then examine it.
  * A batch of small records spends most of its time here, so the loop stores nothing, and checks bounds once per record.
  */
-export function skimRecords(bytes: Uint8Array, count: number, needsKeys: boolean): DeltaRange | undefined {
+export function skimRecords(
+  bytes: Uint8Array,
+  start: number,
+  count: number,
+  needsKeys: boolean,
+): DeltaRange | undefined {
   const end = bytes.length;
   if (end >= TOO_WIDE) return undefined;
   let least = TOO_WIDE;
   let most = -TOO_WIDE;
-  let at: number = Layout.records;
+  let at = start;
   for (let index = 0; index < count; index++) {
     const length = varintAt(bytes, at);
     const recordEnd = at + width + length;
@@ -40,16 +43,26 @@ export function skimRecords(bytes: Uint8Array, count: number, needsKeys: boolean
     const valueLength = varintAt(bytes, at);
     at += valueLength > 0 ? width + valueLength : width;
     const headerCount = varintAt(bytes, at);
-    const headerBytes = recordEnd - at - width;
-    // A header takes at least two bytes: the lengths of its key and of its value.
-    const fits = headerCount === 0 ? headerBytes === 0 : headerCount > 0 && 2 * headerCount <= headerBytes;
-    if (!fits || recordEnd > end) return undefined;
+    at += width;
+    if (headerCount !== 0) at = endOfHeaders(bytes, at, headerCount);
+    if (at !== recordEnd || recordEnd > end) return undefined;
     if (needsKeys && keyLength < 0) return undefined;
     if (timestampDelta < least) least = timestampDelta;
     if (timestampDelta > most) most = timestampDelta;
-    at = recordEnd;
   }
   return at === end ? { least, most } : undefined;
+}
+
+/** Returns the position after `count` headers, or `TOO_WIDE` if they are malformed. */
+function endOfHeaders(bytes: Uint8Array, at: number, count: number): number {
+  for (; count > 0 && at < bytes.length; count--) {
+    const keyLength = varintAt(bytes, at);
+    if (keyLength < 0) return TOO_WIDE;
+    at += width + keyLength;
+    const valueLength = varintAt(bytes, at);
+    at += valueLength > 0 ? width + valueLength : width;
+  }
+  return count === 0 ? at : TOO_WIDE;
 }
 
 /**

@@ -28,9 +28,6 @@ const rules: AppendRules = {
   timestampAfterMaxMs: 3_600_000,
   nowMs,
 };
-const neverDecompress = (): Uint8Array => {
-  throw new Error("this test must not decompress");
-};
 const gzipped = { codec: 1, compress: (_codec: number, input: Uint8Array): Uint8Array => gzipSync(input) };
 const gunzip = (_codec: number, input: Uint8Array, maxBytes: number): Uint8Array =>
   gunzipSync(input, { maxOutputLength: maxBytes });
@@ -38,7 +35,7 @@ const gunzip = (_codec: number, input: Uint8Array, maxBytes: number): Uint8Array
 const value = Uint8Array.of(1, 2, 3);
 const record = { key: value, value, timestamp: nowMs };
 
-function verdict(bytes: Uint8Array, over: Partial<AppendRules> = {}, decompress?: Decompress): string {
+function verdict(bytes: Uint8Array, over: Partial<AppendRules> = {}, decompress: Decompress = gunzip): string {
   const result = validateForAppend(bytes, { ...rules, ...over }, decompress);
   return result.ok ? "ok" : kafkaErrorName(result.error);
 }
@@ -51,10 +48,12 @@ function doctored(change: (batch: Uint8Array) => void, draft: Partial<BatchDraft
   return batch;
 }
 
-it.each(["java-gzip.bin", "kcat-gzip.bin", "kafkajs-gzip.bin"])("accepts %s without decompressing it", (name) => {
+it.each(["java-gzip.bin", "kcat-gzip.bin", "kafkajs-gzip.bin"])("accepts %s, and decompresses it once", (name) => {
   const batch = readFileSync(join(__dirname, "../testdata", name));
   const before = Buffer.from(batch);
-  const result = validateForAppend(batch, rules, neverDecompress);
+  const decompress = jest.fn(gunzip);
+  const result = validateForAppend(batch, rules, decompress);
+  expect(decompress).toHaveBeenCalledTimes(1);
   expect(result).toMatchObject({ ok: true, header: { recordCount: 5, sizeBytes: batch.length } });
   expect(batch.equals(before)).toBe(true);
 });
@@ -107,7 +106,7 @@ describe("header rules", () => {
   it("zstd needs Produce v7", () => {
     const zstd = doctored((b) => writeInt16(b, Layout.attributes, batchAttributes({ codec: 4 })));
     expect(verdict(zstd, { produceVersion: 6 })).toBe("UNSUPPORTED_COMPRESSION_TYPE");
-    expect(verdict(zstd, { produceVersion: 7 })).toBe("ok");
+    expect(verdict(zstd, { produceVersion: 7 }, (_codec, body) => body)).toBe("ok");
   });
 
   it("control batches need permission", () => {
@@ -140,9 +139,9 @@ describe("timestamps", () => {
     expect(verdict(past, { timestampBeforeMaxMs: 10_000 })).toBe("INVALID_TIMESTAMP");
   });
 
-  it("trusts the header of a compressed batch", () => {
-    const batch = buildBatch({ records: [record, late], ...gzipped });
-    expect(verdict(batch, {}, neverDecompress)).toBe("INVALID_TIMESTAMP");
+  it("does not trust the header of a compressed batch", () => {
+    const batch = doctored((b) => writeInt64(b, Layout.maxTimestamp, nowMs), { records: [record, late], ...gzipped });
+    expect(verdict(batch)).toBe("INVALID_TIMESTAMP");
   });
 
   it("ignores timestamps if the broker's time applies, and records without one", () => {
@@ -150,12 +149,16 @@ describe("timestamps", () => {
     expect(verdict(buildBatch({ records: [{ value }] }), { timestampBeforeMaxMs: 1 })).toBe("ok");
   });
 
-  it("detects a wrong maximum, which patching corrects", () => {
-    const batch = doctored((b) => writeInt64(b, Layout.maxTimestamp, nowMs - 5));
-    const result = validateForAppend(batch, rules);
+  it.each([
+    [nowMs - 5, {}],
+    [-1, gzipped],
+    [late.timestamp, gzipped],
+  ])("detects the wrong maximum %i, which patching corrects", (wrong, draft) => {
+    const batch = doctored((b) => writeInt64(b, Layout.maxTimestamp, wrong), draft);
+    const result = validateForAppend(batch, rules, gunzip);
     expect(result).toMatchObject({ ok: true, maxTimestamp: nowMs });
     patchBatch(batch, 0, { baseOffset: 0, partitionLeaderEpoch: 0, maxTimestamp: nowMs });
-    const again = validateForAppend(batch, rules);
+    const again = validateForAppend(batch, rules, gunzip);
     expect(again).toMatchObject({ ok: true, header: { maxTimestamp: nowMs } });
     expect(again).not.toHaveProperty("maxTimestamp");
   });
@@ -184,7 +187,7 @@ describe("compacted topics", () => {
   it("limit what is decompressed", () => {
     const bomb = buildBatch({ records: [{ ...record, value: new Uint8Array(5_000_000) }], ...gzipped });
     expect(verdict(bomb, { compacted: true }, gunzip)).toBe("ok");
-    expect(verdict(bomb, { compacted: true, maxDecompressedBytes: 1_000_000 }, gunzip)).toBe("CORRUPT_MESSAGE");
+    expect(verdict(bomb, { compacted: true, maxDecompressedBytes: 1_000_000 }, gunzip)).toBe("INVALID_RECORD");
   });
 
   it("name no more than 100 of them", () => {
@@ -194,9 +197,15 @@ describe("compacted topics", () => {
   });
 });
 
-describe("uncompressed records", () => {
+describe.each([
+  ["uncompressed", {}],
+  ["compressed", gzipped],
+])("%s records", (_kind, draft) => {
   it("offset deltas count 0, 1, 2", () => {
-    const batch = buildBatch({ records: [record, { ...record, offsetDelta: 2 }, { ...record, offsetDelta: 2 }] });
+    const batch = buildBatch({
+      records: [record, { ...record, offsetDelta: 2 }, { ...record, offsetDelta: 2 }],
+      ...draft,
+    });
     expect(verdict(batch)).toBe("INVALID_RECORD");
   });
 
@@ -204,14 +213,24 @@ describe("uncompressed records", () => {
     const fewer = doctored((b) => {
       writeInt32(b, Layout.recordCount, 2);
       writeInt32(b, Layout.lastOffsetDelta, 1);
-    });
+    }, draft);
     expect(verdict(fewer)).toBe("CORRUPT_MESSAGE");
     const more = doctored((b) => {
       writeInt32(b, Layout.recordCount, 4);
       writeInt32(b, Layout.lastOffsetDelta, 3);
-    });
+    }, draft);
     expect(verdict(more)).toBe("CORRUPT_MESSAGE");
   });
+});
+
+it("rejects a header that exceeds its record, which would stop consumers", () => {
+  const records = [{ ...record, headers: [{ key: "h", value }] }];
+  // The value's length comes before its three bytes.
+  const lengthen = (bytes: Uint8Array) => bytes.fill(10, bytes.length - 4, bytes.length - 3);
+  expect(verdict(doctored(() => {}, { records }))).toBe("ok");
+  expect(verdict(doctored(lengthen, { records }))).toBe("CORRUPT_MESSAGE");
+  const compress = (_codec: number, plain: Uint8Array) => gzipSync(lengthen(plain));
+  expect(verdict(buildBatch({ records, codec: 1, compress }))).toBe("CORRUPT_MESSAGE");
 });
 
 it("malicious bytes get a result, never an exception", async () => {

@@ -15,6 +15,7 @@ import {
 import { CorruptBatchError } from "./corrupt-batch-error";
 import { computeBatchCrc } from "./crc32c";
 import { cursorOf, type Decompress } from "./read-records";
+import type { RecordCursor } from "./record-cursor";
 import { skimRecords } from "./skim-records";
 
 /** The limits of a topic and a request. Times in milliseconds. */
@@ -23,7 +24,7 @@ export interface AppendRules {
   produceVersion?: number;
   /** `max.message.bytes`, for the whole batch as it was sent, compressed. */
   maxMessageBytes: number;
-  /** Whether `cleanup.policy` contains compact: then every record needs a key, and compressed batches are decompressed. */
+  /** Whether `cleanup.policy` contains compact: then every record needs a key. */
   compacted: boolean;
   /** `message.timestamp.type` is LogAppendTime: the client's timestamps are ignored. */
   logAppendTime: boolean;
@@ -37,9 +38,9 @@ export interface AppendRules {
    * clients.
    */
   allowControl?: boolean;
-  /** The largest decompressed size of a batch that has to be decompressed. */
+  /** The largest decompressed size of a batch. */
   maxDecompressedBytes?: number;
-  /** `max.decompressed.message.bytes`; absent if it sets no limit. With a limit, compressed batches are decompressed. */
+  /** `max.decompressed.message.bytes`; absent if it sets no limit. */
   maxRecordBytes?: number;
 }
 
@@ -62,18 +63,12 @@ const RECORD_ERRORS_MAX = 100;
  *
  * Checks of the header: exactly one complete v2 batch; base offset 0; size; CRC; record count and last offset delta match; not a
  * control batch; producer id, epoch and sequence match; codec known and allowed by the request's version; no LogAppendTime from a
- * client; base and max timestamp within bounds.
- * Checks of uncompressed records, without reading their fields: lengths, record count, offset deltas 0, 1, 2 …, each timestamp,
- * and keys for a compacted topic.
- * Compressed records are decompressed only for the keys of a compacted topic and a limit on their size, and then checked in the
- * same way. Kafka always decompresses. Here the header of a compressed batch is trusted otherwise: a client with wrong content (a
- * timestamp that the header does not show, a wrong offset delta) misleads only the readers of its own records, and searches by
- * time.
+ * client.
+ * Checks of the records, without reading their content: lengths, record count, offset deltas 0, 1, 2 …, each timestamp, and keys
+ * for a compacted topic. A compressed batch is decompressed once, with `decompress`, and then checked in the same way.
  *
- * `decompress` is needed if the content of compressed batches has to be checked.
- *
- * Errors: INVALID_RECORD (rule broken, no or several batches, magic 0/1), CORRUPT_MESSAGE (CRC, lengths), MESSAGE_TOO_LARGE,
- * INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE.
+ * Errors: INVALID_RECORD (rule broken, no or several batches, magic 0/1, not in its codec), CORRUPT_MESSAGE (CRC, lengths),
+ * MESSAGE_TOO_LARGE, INVALID_TIMESTAMP, UNSUPPORTED_COMPRESSION_TYPE.
  * Source: ProduceRequest.validateRecords, UnifiedLog.analyzeAndValidateRecords, LogValidator (4.0); KIP-467, KIP-937.
  */
 export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompress?: Decompress): AppendVerdict {
@@ -122,9 +117,7 @@ export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompr
       `the batch is corrupt: its stored CRC is ${header.crc}, but the computed CRC is ${crc}`,
     );
   }
-  return (
-    checkHeader(header, rules) ?? acceptUsual(bytes, header, rules) ?? checkInside(bytes, header, rules, decompress)
-  );
+  return checkHeader(header, rules) ?? checkContent(bytes, header, rules, decompress);
 }
 
 function checkHeader(header: BatchHeader, rules: AppendRules): AppendVerdict | undefined {
@@ -163,19 +156,45 @@ function checkHeader(header: BatchHeader, rules: AppendRules): AppendVerdict | u
   if (!Number.isSafeInteger(header.baseTimestamp)) {
     return refuse(KafkaError.INVALID_TIMESTAMP, `base timestamp ${header.baseTimestamp} is beyond 2^53`);
   }
-  const { earliest, latest } = timeBounds(rules);
-  if (outOfBounds(header.maxTimestamp, earliest, latest) || outOfBounds(header.baseTimestamp, earliest, latest)) {
-    // The iteration over an uncompressed batch finds the affected records, so leave the error to it.
-    if (codec === Codec.none) return undefined;
-    return refuse(KafkaError.INVALID_TIMESTAMP, timestampMessage(header.maxTimestamp, rules));
-  }
   return undefined;
 }
 
-/** Accepts an uncompressed batch in which a quick look finds nothing unusual. All others are left to `checkInside`. */
-function acceptUsual(bytes: Uint8Array, header: BatchHeader, rules: AppendRules): AppendVerdict | undefined {
-  if (compressionCodec(header.attributes) !== Codec.none) return undefined;
-  const deltas = skimRecords(bytes, header.recordCount, rules.compacted);
+function checkContent(
+  bytes: Uint8Array,
+  header: BatchHeader,
+  rules: AppendRules,
+  decompress: Decompress | undefined,
+): AppendVerdict {
+  if (compressionCodec(header.attributes) === Codec.none)
+    return acceptUsual(bytes, Layout.records, header, rules) ?? checkEach(cursorOf(bytes, 0, {}, header), rules);
+  assert(decompress, "a compressed batch needs a decompressor");
+  const { maxDecompressedBytes: maxBytes, maxRecordBytes } = rules;
+  let cursor: RecordCursor;
+  try {
+    cursor = cursorOf(bytes, 0, { decompress, maxBytes, maxRecordBytes }, header);
+  } catch (failure) {
+    const { code, message } = failure as Error & { code?: unknown };
+    if (code === KafkaError.MESSAGE_TOO_LARGE || code === KafkaError.UNSUPPORTED_COMPRESSION_TYPE)
+      return refuse(code, message);
+    // The CRC is right, so the producer has made these bytes. It would repeat them in vain after CORRUPT_MESSAGE.
+    return refuse(KafkaError.INVALID_RECORD, code === KafkaError.INVALID_RECORD ? message : unreadable(message));
+  }
+  const mayHaveLargeRecord = cursor.bytes.length > (maxRecordBytes ?? Infinity);
+  return (mayHaveLargeRecord ? undefined : acceptUsual(cursor.bytes, 0, header, rules)) ?? checkEach(cursor, rules);
+}
+
+function unreadable(cause: string): string {
+  return `the batch cannot be decompressed (${cause}); check the producer's compression library`;
+}
+
+/** Accepts the records from `start` on if a quick look finds nothing unusual. All others are left to `checkEach`. */
+function acceptUsual(
+  bytes: Uint8Array,
+  start: number,
+  header: BatchHeader,
+  rules: AppendRules,
+): AppendVerdict | undefined {
+  const deltas = skimRecords(bytes, start, header.recordCount, rules.compacted);
   if (deltas === undefined) return undefined;
   if (rules.logAppendTime) return { ok: true, header };
   const { earliest, latest } = timeBounds(rules);
@@ -185,18 +204,11 @@ function acceptUsual(bytes: Uint8Array, header: BatchHeader, rules: AppendRules)
   return isInBounds && newest === header.maxTimestamp ? { ok: true, header } : undefined;
 }
 
-/** Checks each record. A compressed batch is only opened if its keys or the sizes of its records must be checked. */
-function checkInside(
-  bytes: Uint8Array,
-  header: BatchHeader,
-  rules: AppendRules,
-  decompress: Decompress | undefined,
-): AppendVerdict {
+/** Checks each record, and names those that are rejected. */
+function checkEach(cursor: RecordCursor, rules: AppendRules): AppendVerdict {
+  const { header } = cursor;
   const control = isControl(header.attributes);
   const needsKeys = rules.compacted && !control;
-  const isCompressed = compressionCodec(header.attributes) !== Codec.none;
-  if (isCompressed && !needsKeys && rules.maxRecordBytes === undefined) return { ok: true, header };
-  assert(!isCompressed || decompress, "a look into a compressed batch needs a decompressor");
   const checkTimes = !rules.logAppendTime && !control;
   const { earliest, latest } = timeBounds(rules);
 
@@ -205,9 +217,8 @@ function checkInside(
   let refused = 0;
   let maxTimestamp = NO_TIMESTAMP;
   try {
-    const { maxDecompressedBytes: maxBytes, maxRecordBytes } = rules;
-    const cursor = cursorOf(bytes, 0, { decompress, maxBytes, maxRecordBytes }, header);
     while (cursor.next()) {
+      cursor.checkHeaders();
       if (cursor.offsetDelta !== cursor.index) {
         return refuse(KafkaError.INVALID_RECORD, `record ${cursor.index} has offset delta ${cursor.offsetDelta}`);
       }
@@ -228,11 +239,8 @@ function checkInside(
       }
     }
   } catch (failure) {
-    // A decompressor's error may have Kafka's code, which distinguishes too large data from corrupt ones.
-    const { code } = failure as { code?: unknown };
-    const message = failure instanceof Error ? failure.message : String(failure);
-    if (code === KafkaError.MESSAGE_TOO_LARGE || code === KafkaError.INVALID_RECORD) return refuse(code, message);
-    return refuse(KafkaError.CORRUPT_MESSAGE, message);
+    if (!(failure instanceof CorruptBatchError)) throw failure;
+    return refuse(failure.code, failure.message);
   }
   if (recordErrors) {
     const reason = error === KafkaError.INVALID_TIMESTAMP ? "their timestamps" : recordErrors[0]!.message;

@@ -102,8 +102,8 @@ export const brokerLogRows = {
     type: "int",
     default: 268_435_456,
     documentation:
-      "Maximum decompressed size of a batch that a broker has to decompress: " +
-      "to recompress it, validate keys, compact it or search it by timestamp.",
+      "Maximum decompressed size of a batch. A larger batch is rejected; " +
+      "if it is already stored, it stops compaction and searches by timestamp.",
     min: 1_048_576,
     max: 1_073_741_824,
   },

@@ -4,7 +4,6 @@ import {
   compressionCodec,
   CorruptBatchError,
   crc32c,
-  DEFAULT_MAX_DECOMPRESSED_BYTES,
   HEADER_BYTES,
   isControl,
   Layout,
@@ -40,7 +39,10 @@ export type PreparedBatch =
 export function prepareBatch({ bytes, rules, codec, level }: AppendWork): PreparedBatch {
   let decompressed: Uint8Array | undefined;
   const unpack = (sourceCodec: number, body: Uint8Array, maxBytes: number) =>
-    (decompressed ??= decompress(sourceCodec, body, maxBytes));
+    (decompressed = decompress(sourceCodec, body, maxBytes));
+  // A batch that is stored uncompressed must not exceed the topic's limit; coordinators' batches have none.
+  if (codec === Codec.none && !rules.allowControl)
+    rules = { ...rules, maxDecompressedBytes: Math.min(rules.maxDecompressedBytes ?? Infinity, rules.maxMessageBytes) };
   const verdict = validateForAppend(bytes, rules, unpack);
   if (!verdict.ok) return verdict;
   const { header, maxTimestamp } = verdict;
@@ -49,16 +51,8 @@ export function prepareBatch({ bytes, rules, codec, level }: AppendWork): Prepar
     return { ok: true, header, maxTimestamp, bytes };
   }
   try {
-    let maxBytes = rules.maxDecompressedBytes ?? DEFAULT_MAX_DECOMPRESSED_BYTES;
-    // A batch that is stored uncompressed must not exceed the topic's limit; coordinators' batches have none.
-    if (codec === Codec.none && !rules.allowControl) maxBytes = Math.min(maxBytes, rules.maxMessageBytes);
-    decompressed ??= unpack(sourceCodec, bytes.subarray(HEADER_BYTES, header.sizeBytes), maxBytes);
-    return {
-      ok: true,
-      header,
-      maxTimestamp,
-      bytes: withBody(bytes, header, codec, compress(codec, decompressed, level)),
-    };
+    const packed = compress(codec, decompressed ?? bytes.subarray(HEADER_BYTES), level);
+    return { ok: true, header, maxTimestamp, bytes: withBody(bytes, header, codec, packed) };
   } catch (error) {
     return { ok: false, ...refusalOf(error), recordErrors: [] };
   }

@@ -1,7 +1,15 @@
 import { spawnSync } from "node:child_process";
+import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { KafkaError, kafkaErrorName } from "@moldau/base";
-import { buildBatch, compressionCodec, readRecords, type RecordDraft } from "@moldau/record-batch";
+import {
+  buildBatch,
+  type Compress,
+  compressionCodec,
+  patchBatch,
+  readRecords,
+  type RecordDraft,
+} from "@moldau/record-batch";
 import { compress, decompress } from "../index";
 import { findInBatch, prepareForAppend, unpack } from "./on-loop-or-worker";
 import type { AppendWork } from "./batch-work";
@@ -47,10 +55,29 @@ describe.each(packed)("codec %i", (codec) => {
     const bytes = bomb(codec, 9 * MB);
     const small = { ...rules, maxDecompressedBytes: 8 * MB };
     expect(await outcome({ bytes, rules: small, codec: other })).toMatch(/^MESSAGE_TOO_LARGE: .* more than 8388608 /);
-    expect(await outcome({ bytes, rules: { ...small, compacted: true } })).toMatch(/^MESSAGE_TOO_LARGE/);
+    expect(await outcome({ bytes, rules: small })).toMatch(/^MESSAGE_TOO_LARGE/);
     // If it is stored uncompressed, it must not be larger than a message.
     expect(await outcome({ bytes, rules, codec: 0 })).toMatch(/^MESSAGE_TOO_LARGE: .* more than 4194304 /);
     expect(await outcome({ bytes, rules })).toBe("taken");
+  });
+
+  it("rejects a batch whose content is cut off, or in another codec", async () => {
+    const records = [{ value: randomBytes(1000), timestamp: 5 }];
+    const faults: Compress[] = [
+      (id, plain) => compress(id, plain).subarray(0, 500),
+      (_, plain) => compress(other, plain),
+      (_, plain) => plain,
+    ];
+    for (const faulty of faults) {
+      const bytes = buildBatch({ records, codec, compress: faulty });
+      expect(await outcome({ bytes, rules })).toMatch(/^INVALID_RECORD: the batch cannot be decompressed/);
+    }
+  });
+
+  it.each([1000, MB])("finds the maximum timestamp that a header lacks, in %i bytes", async (size) => {
+    const bytes = bomb(codec, size);
+    patchBatch(bytes, 0, { baseOffset: 0, partitionLeaderEpoch: -1, maxTimestamp: -1 });
+    expect(await prepareForAppend({ bytes, rules })).toMatchObject({ ok: true, maxTimestamp: 5 });
   });
 
   it("refuses a record above the topic's limit, and decompresses no more than valid records can take", async () => {
@@ -66,15 +93,15 @@ describe.each(packed)("codec %i", (codec) => {
   it("finds a record by its time in a large batch", async () => {
     const records = [5, 7, 9].map((timestamp) => ({ timestamp, value: new Uint8Array(MB) }));
     const bytes = batchOf(codec, records);
-    const found = findInBatch({ bytes, timestamp: 6, exact: false, startOffset: 0 });
+    const found = findInBatch({ bytes, timestamp: 6, startOffset: 0 });
     expect(found).toBeInstanceOf(Promise);
     expect(await found).toEqual({ timestamp: 7, offset: 1 });
-    expect(await findInBatch({ bytes, timestamp: 9, exact: true, startOffset: 0 })).toEqual({
+    expect(await findInBatch({ bytes, timestamp: 0, largest: true, startOffset: 0 })).toEqual({
       timestamp: 9,
       offset: 2,
     });
-    expect(await findInBatch({ bytes, timestamp: 10, exact: false, startOffset: 0 })).toBeUndefined();
-    const bounded = Promise.resolve(findInBatch({ bytes, timestamp: 6, exact: false, startOffset: 0, maxBytes: MB }));
+    expect(await findInBatch({ bytes, timestamp: 10, startOffset: 0 })).toBeUndefined();
+    const bounded = Promise.resolve(findInBatch({ bytes, timestamp: 6, startOffset: 0, maxBytes: MB }));
     await expect(bounded).rejects.toMatchObject({ code: KafkaError.MESSAGE_TOO_LARGE });
   });
 
@@ -84,6 +111,14 @@ describe.each(packed)("codec %i", (codec) => {
     const bounded = Promise.resolve(unpack(codec, small, 3 * MB - 1));
     await expect(bounded).rejects.toMatchObject({ code: KafkaError.MESSAGE_TOO_LARGE });
   });
+});
+
+it.each([1, 4])("codec %i rejects a declared size above the limit before it decompresses", (codec) => {
+  const bytes = compress(codec, Buffer.alloc(MB, "ab"));
+  // The first block is now invalid, which only a decompression notices.
+  bytes.fill(0xff, 10, 14);
+  expect(() => decompress(codec, bytes, MB)).toThrow(expect.objectContaining({ code: KafkaError.CORRUPT_MESSAGE }));
+  expect(() => decompress(codec, bytes, MB - 1)).toThrow(/more than 1048575 bytes/);
 });
 
 it("the worker's bundled program is up to date", () => {

@@ -35,8 +35,6 @@ export function prepareForAppend(work: AppendWork): PreparedBatch | Promise<Prep
   // The codec is in the low byte of the int16 attributes.
   const from = compressionCodec(bytes[Layout.attributes + 1]!);
   const repacks = codec !== undefined && codec !== from;
-  const looksInside = repacks || rules.compacted || rules.maxRecordBytes !== undefined;
-  if (from !== Codec.none && !looksInside) return prepareBatch(work);
   const loopBytes = repacks && isSlow(codec, level) ? LOOP_BYTES_SLOW : LOOP_BYTES;
   if (from === Codec.none) {
     const isSmall = recordCount(bytes) <= LOOP_RECORDS && (!repacks || bytes.length <= loopBytes);

@@ -15,7 +15,7 @@ export async function confirmLargestTimestamp(environment: Environment, segment:
   const { offset: index } = await segment.indexesOf(environment);
   let isSeen = false;
   const scan = (position: number, toOffset = Infinity) =>
-    scanSegment(environment, segment, Math.max(0, position), ({ header }) => {
+    scanSegment(environment, segment, { from: Math.max(0, position) }, ({ header }) => {
       const { maxTimestamp: timestamp } = header;
       isSeen ||= timestamp === claimed.timestamp;
       if (timestamp > segment.largest!.timestamp) segment.largest = { timestamp, offset: lastOffset(header) };

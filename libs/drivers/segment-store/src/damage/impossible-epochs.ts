@@ -16,7 +16,7 @@ export async function rejectEpochsAbove(log: OpenLog, leaderEpoch: number): Prom
   let previous = -1;
   let isGenuine = false;
   for (const segment of affected) {
-    await scanSegment(environment, segment, 0, ({ header }) => {
+    await scanSegment(environment, segment, { from: 0 }, ({ header }) => {
       const { partitionLeaderEpoch: epoch, baseOffset } = header;
       if (lastOffset(header) < from) return true;
       if (epoch > leaderEpoch) isGenuine = epoch === previous;

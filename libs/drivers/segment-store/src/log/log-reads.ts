@@ -275,7 +275,7 @@ export class LogReads {
       let isCorrupt = false;
       const end = await this.#io.run("Reading", segment.logPath, async () => {
         const from = (await segment.indexesOf(this.#environment)).offset.lookup(next).position;
-        return scanSegment(this.#environment, segment, from, (batch) => {
+        return scanSegment(this.#environment, segment, { from }, (batch) => {
           const { header, at } = batch;
           isCorrupt = !checkCrc(batch.bytes, at, header);
           if (isCorrupt) return false;

@@ -70,10 +70,10 @@ export async function scanBatches(
 export async function scanSegment(
   environment: Environment,
   segment: Segment,
-  from: number,
+  { from, to = Infinity }: { from: number; to?: number | undefined },
   visit: (batch: ScannedBatch) => boolean | Promise<boolean>,
 ): Promise<ScanEnd | "removed"> {
-  const range = { from, to: segment.writtenBytes, verify: false, damage: segment.damage };
+  const range = { from, to: Math.min(to, segment.writtenBytes), verify: false, damage: segment.damage };
   if (range.from >= range.to) return segment.removed ? "removed" : { position: from, defect: undefined };
   const file = await segment.openToRead(environment);
   return file ? scanIntact(environment, file, range, visit) : "removed";

@@ -38,6 +38,7 @@ export async function truncateSegment(environment: Environment, segment: Segment
   segment.writtenBytes = endPosition;
   segment.syncedBytes = endPosition;
   segment.bytesSinceIndexEntry = 0;
+  segment.examinedBlocks = undefined;
   await refreshTimestamps(environment, segment);
   segment.forgetWrittenIndexes();
   await segment.writeIndexes(environment, { sync: false });

@@ -28,6 +28,13 @@ export interface AppendPart {
   aborted?: AbortedTransaction;
 }
 
+/** What was found in the bytes from a block's start up to `to`. */
+export interface ExaminedBlock {
+  readonly to: number;
+  /** The largest timestamp in the batches whose headers understate it. */
+  readonly timestamp: number;
+}
+
 /** A segment as the store's users see it. */
 export interface SegmentInfo {
   baseOffset: number;
@@ -69,6 +76,8 @@ export class Segment {
   firstBatchTimestamp: number | undefined;
   /** Largest timestamp, and the last offset of the first batch with it; undefined if not read from the index yet. */
   largest: TimestampOffset | undefined;
+  /** What searches by timestamp have learned, by the position of a block (`understated-timestamps.ts`). */
+  examinedBlocks: Map<number, ExaminedBlock> | undefined;
   modifiedMs: number;
   /** The indexes of the active segment. The indexes of closed segments are in the index cache. */
   indexes: SegmentIndexes | undefined;

@@ -1,9 +1,10 @@
 // Finds offsets by timestamp, for ListOffsets.
-import type { RecordSearch } from "@moldau/record-batch";
+import { lastOffset, type RecordSearch, understatesTimestamp } from "@moldau/record-batch";
 import type { Environment } from "../environment";
 import type { LogConfig } from "../log/log-config";
-import { scanSegment, type ScannedBatch } from "./scan";
+import { scanSegment } from "./scan";
 import type { Segment } from "./segment";
+import { type SizeLimits, understatedBlocks } from "./understated-timestamps";
 
 export interface TimestampMatch {
   timestamp: number;
@@ -14,21 +15,11 @@ export interface TimestampMatch {
 /** What to search for in a batch, and its size limits. */
 type Wanted = Omit<RecordSearch, "bytes">;
 
-/** Decompresses and searches this batch. */
-async function firstRecord(
-  environment: Environment,
-  { header, bytes, at }: ScannedBatch,
-  wanted: Wanted,
-): Promise<TimestampMatch | undefined> {
-  const found = await environment.batches.findInBatch({ ...wanted, bytes: bytes.subarray(at, at + header.sizeBytes) });
-  return found && { ...found, leaderEpoch: header.partitionLeaderEpoch };
-}
-
-function boundsOf({
-  maxRecordBytes,
-  maxBatchInsideBytes: maxBytes,
-}: LogConfig): Pick<Wanted, "maxRecordBytes" | "maxBytes"> {
-  return { maxRecordBytes, maxBytes };
+/** A match, and where its batch begins. */
+interface Located {
+  match: TimestampMatch;
+  segment: Segment;
+  position: number;
 }
 
 /**
@@ -39,22 +30,17 @@ export async function findTimestamp(
   environment: Environment,
   segments: readonly Segment[],
   config: LogConfig,
-  { timestamp, startOffset }: { timestamp: number; startOffset: number },
+  search: { timestamp: number; startOffset: number },
 ): Promise<TimestampMatch | undefined> {
-  for (const segment of segments) {
-    if ((await segment.largestTimestamp(environment)).timestamp < timestamp) continue;
-    const indexes = await segment.indexesOf(environment);
-    const from = indexes.offset.lookup(Math.max(indexes.time.lookup(timestamp).offset, startOffset)).position;
-    let match: TimestampMatch | undefined;
-    const wanted = { ...boundsOf(config), timestamp, startOffset, exact: false };
-    await scanSegment(environment, segment, from, (batch) => {
-      const { header } = batch;
-      if (header.maxTimestamp < timestamp || header.baseOffset + header.lastOffsetDelta < startOffset) return true;
-      return firstRecord(environment, batch, wanted).then((found) => (match = found) === undefined);
-    });
-    if (match) return match;
+  const wanted = { ...limitsOf(config), ...search };
+  const indexed = await findByIndexes(environment, segments, wanted);
+  const earlier = indexed ? segments.slice(0, segments.indexOf(indexed.segment) + 1) : segments;
+  const blocks = understatedBlocks(environment, earlier, { ...limitsOf(config), endPosition: indexed?.position });
+  for await (const block of blocks) {
+    const found = block.timestamp >= wanted.timestamp && (await findIn(environment, block, wanted));
+    if (found) return found.match;
   }
-  return undefined;
+  return indexed?.match;
 }
 
 /** The first record with the log's largest timestamp (ListOffsets -3, KIP-734). */
@@ -63,19 +49,48 @@ export async function findMaxTimestamp(
   segments: readonly Segment[],
   config: LogConfig,
 ): Promise<TimestampMatch | undefined> {
-  let best: { segment: Segment; timestamp: number; offset: number } | undefined;
+  let timestamp = -1;
+  for (const segment of segments)
+    timestamp = Math.max(timestamp, (await segment.largestTimestamp(environment)).timestamp);
+  for await (const block of understatedBlocks(environment, segments, limitsOf(config)))
+    timestamp = Math.max(timestamp, block.timestamp);
+  return timestamp < 0 ? undefined : findTimestamp(environment, segments, config, { timestamp, startOffset: 0 });
+}
+
+async function findByIndexes(
+  environment: Environment,
+  segments: readonly Segment[],
+  wanted: Wanted,
+): Promise<Located | undefined> {
   for (const segment of segments) {
-    const largest = await segment.largestTimestamp(environment);
-    if (largest.timestamp >= 0 && largest.timestamp > (best?.timestamp ?? -1)) best = { segment, ...largest };
+    if ((await segment.largestTimestamp(environment)).timestamp < wanted.timestamp) continue;
+    const { offset, time } = await segment.indexesOf(environment);
+    const from = offset.lookup(Math.max(time.lookup(wanted.timestamp).offset, wanted.startOffset)).position;
+    const found = await findIn(environment, { segment, from }, wanted);
+    if (found) return found;
   }
-  if (!best) return undefined;
-  const { segment, timestamp } = best;
-  const from = (await segment.indexesOf(environment)).offset.lookup(best.offset).position;
-  let match: TimestampMatch | undefined;
-  const wanted = { ...boundsOf(config), timestamp, startOffset: 0, exact: true };
-  await scanSegment(environment, segment, from, (batch) => {
-    if (batch.header.maxTimestamp !== timestamp) return true;
-    return firstRecord(environment, batch, wanted).then((found) => (match = found) === undefined);
+  return undefined;
+}
+
+/** Searches the batches in a range of bytes, and decompresses those that may have the record. */
+async function findIn(
+  environment: Environment,
+  { segment, ...range }: { segment: Segment; from: number; to?: number },
+  wanted: Wanted,
+): Promise<Located | undefined> {
+  let located: Located | undefined;
+  await scanSegment(environment, segment, range, ({ header, bytes, at, filePosition: position }) => {
+    const mayMatch = header.maxTimestamp >= wanted.timestamp || understatesTimestamp(header);
+    if (!mayMatch || lastOffset(header) < wanted.startOffset) return true;
+    const search = { ...wanted, bytes: bytes.subarray(at, at + header.sizeBytes) };
+    return Promise.resolve(environment.batches.findInBatch(search)).then((found) => {
+      located = found && { match: { ...found, leaderEpoch: header.partitionLeaderEpoch }, segment, position };
+      return found === undefined;
+    });
   });
-  return match;
+  return located;
+}
+
+function limitsOf({ maxRecordBytes, maxBatchInsideBytes: maxBytes }: LogConfig): SizeLimits {
+  return { maxRecordBytes, maxBytes };
 }

@@ -1,7 +1,7 @@
 import { KafkaError, kafkaErrorName } from "@moldau/base";
 import { compress } from "@moldau/compression";
 import { quietPeriod } from "@moldau/e2e-support";
-import { batchesOf, buildBatch, compressionCodec } from "@moldau/record-batch";
+import { batchesOf, buildBatch, compressionCodec, patchBatch } from "@moldau/record-batch";
 import { record } from "@moldau/metadata";
 import { appendOf, noContext, readOf, TestCluster } from "../testing/test-cluster";
 import { batch, requestsTo, valuesOf } from "../testing/text-records";
@@ -219,26 +219,22 @@ it("deletes no records of the coordinators' topics", async () => {
   expect(partitions[0]!.errorCode).toBe(KafkaError.INVALID_TOPIC_EXCEPTION);
 });
 
-it("finds timestamps in large batches, and returns an error if one exceeds the limit for decompression", async () => {
-  cluster = new TestCluster({ "moldau.max.decompressed.batch.bytes": "2000000" });
+it("finds timestamps in large batches and in those of Sarama, and returns an error above the topic's limit", async () => {
   await cluster.startBroker(1);
   const topic = cluster.createTopic("orders", 1, [1]);
   const now = Date.now();
   const sized = (timestamp: number, bytes: number) =>
     buildBatch({ records: [{ timestamp, value: new Uint8Array(bytes) }], codec: 4, compress });
-  for (const batch of [sized(now - 9, 10), sized(now - 5, 1_900_000), sized(now, 2_000_000)])
-    await append(1, topic, batch);
+  const batches = [sized(now - 9, 10), sized(now - 5, 1_900_000), sized(now, 10)];
+  patchBatch(batches[2]!, 0, { baseOffset: 0, partitionLeaderEpoch: -1, maxTimestamp: -1 });
+  for (const batch of batches) await append(1, topic, batch);
   const offset = async (timestamp: number) => {
     const partitions = [{ topicId: topic, partition: 0, currentLeaderEpoch: -1, timestamp }];
     const request = { replicaId: -1, isolationLevel: 0, partitions, timeoutMs: 60_000 };
     const { errorCode, offset } = (await cluster.broker(1).listOffsets(request, noContext)).partitions[0]!;
     return errorCode === 0 ? offset : kafkaErrorName(errorCode);
   };
-  expect([await offset(now - 7), await offset(now - 1), await offset(-3)]).toEqual([
-    1,
-    "MESSAGE_TOO_LARGE",
-    "MESSAGE_TOO_LARGE",
-  ]);
+  expect([await offset(now - 7), await offset(now - 1), await offset(-3)]).toEqual([1, 2, 2]);
   cluster.configure("orders", "max.decompressed.message.bytes", "1000000");
   expect(await offset(now - 7)).toBe("INVALID_RECORD");
 });

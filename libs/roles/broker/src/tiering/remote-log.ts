@@ -1,11 +1,13 @@
 import { assert, KafkaError, type Uuid } from "@moldau/base";
 import { findInBatch } from "@moldau/compression";
-import { batchesOf, lastOffset } from "@moldau/record-batch";
+import { batchesOf, lastOffset, understatesTimestamp } from "@moldau/record-batch";
 import { emptyRead, type PartitionLog, selectBatches, StorageError, type TimestampMatch } from "@moldau/segment-store";
 import {
   abortedIn,
   bucketPartitionOf,
+  type Chunk,
   type Extent,
+  extentAt,
   hasGap,
   type Manifest,
   manifestKey,
@@ -167,8 +169,10 @@ export class RemoteLog {
       for (const page of [...manifest.pages.filter(mayMatch), undefined]) {
         const segments = page ? await cache.load(this.#segments.page(page)) : manifest.segments;
         for (const segment of segments.filter(mayMatch)) {
-          const match = await this.#search(segment, { timestamp, startOffset }, mayMatch);
-          if (match) return match;
+          for (const chunk of (await cache.load(this.#segments.index(segment))).chunks.filter(mayMatch)) {
+            const match = await this.#search(segment, chunk, timestamp);
+            if (match) return match;
+          }
         }
       }
       return undefined;
@@ -177,26 +181,38 @@ export class RemoteLog {
     return found;
   }
 
+  /**
+   * The first record with at least this timestamp in the chunk that has the offset before `endOffset`, whatever timestamp its index
+   * gives for that chunk. Undefined unless the record is below `endOffset`.
+   * @throws StorageError if the store fails
+   */
+  matchBefore(timestamp: number, endOffset: number): Promise<TimestampMatch | undefined> {
+    return this.#reporting(NO_OFFSET, async () => {
+      const manifest = await this.#writer.read();
+      const offset = endOffset - 1;
+      if (offset < this.logStartOffset || offset >= manifest.endOffset) return undefined;
+      const segment = await this.#segments.segmentAt(manifest, offset);
+      const chunk = extentAt((await this.#shared.cache.load(this.#segments.index(segment))).chunks, offset);
+      const match = chunk && (await this.#search(segment, chunk, timestamp));
+      return match && match.offset < endOffset ? match : undefined;
+    });
+  }
+
   #rejectGap(): void {
     const { gap } = this;
     if (gap !== undefined) throw this.#error(KafkaError.CORRUPT_MESSAGE, gap);
   }
 
-  async #search(
-    segment: RemoteSegment,
-    wanted: { timestamp: number; startOffset: number },
-    mayMatch: (extent: Extent) => boolean,
-  ): Promise<TimestampMatch | undefined> {
-    const { cache } = this.#shared;
+  async #search(segment: RemoteSegment, chunk: Chunk, timestamp: number): Promise<TimestampMatch | undefined> {
     const { maxRecordBytes, maxBatchInsideBytes: maxBytes } = this.#hosted.settings.log;
-    for (const chunk of (await cache.load(this.#segments.index(segment))).chunks.filter(mayMatch)) {
-      const batches = await this.#segments.copyChunk(segment, chunk);
-      for (const { header, position } of batchesOf(batches)) {
-        if (header.maxTimestamp < wanted.timestamp || lastOffset(header) < wanted.startOffset) continue;
-        const bytes = batches.subarray(position, position + header.sizeBytes);
-        const found = await findInBatch({ bytes, exact: false, maxRecordBytes, maxBytes, ...wanted });
-        if (found) return { leaderEpoch: header.partitionLeaderEpoch, ...found };
-      }
+    const startOffset = this.logStartOffset;
+    const batches = await this.#segments.copyChunk(segment, chunk);
+    for (const { header, position } of batchesOf(batches)) {
+      const mayMatch = header.maxTimestamp >= timestamp || understatesTimestamp(header);
+      if (!mayMatch || lastOffset(header) < startOffset) continue;
+      const bytes = batches.subarray(position, position + header.sizeBytes);
+      const found = await findInBatch({ bytes, timestamp, startOffset, maxRecordBytes, maxBytes });
+      if (found) return { leaderEpoch: header.partitionLeaderEpoch, ...found };
     }
     return undefined;
   }

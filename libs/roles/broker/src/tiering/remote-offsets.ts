@@ -41,7 +41,25 @@ export class RemoteOffsets {
       const remote = localStartOffset > 0 && (await this.#remote().offsetForTimestamp(timestamp, localStartOffset));
       const found = remote || (await this.#hosted.log.offsetForTimestamp(timestamp));
       // Neither search has covered the segments that local retention deleted meanwhile.
-      if (remote || this.#hosted.log.logStartOffset === localStartOffset) return found;
+      if (remote || this.#hosted.log.logStartOffset === localStartOffset)
+        return this.#earliestMatch(timestamp, found, localStartOffset);
+    }
+  }
+
+  /**
+   * The bucket's indexes lack the records of batches whose headers understate their timestamps (`understatesTimestamp`). So the
+   * search continues backward from their result, until a chunk has an older record before its match.
+   */
+  async #earliestMatch(
+    timestamp: number,
+    indexed: TimestampMatch | undefined,
+    localStartOffset: number,
+  ): Promise<TimestampMatch | undefined> {
+    for (let found = indexed; ;) {
+      const offset = found?.offset ?? this.#hosted.log.logEndOffset;
+      const earlier = offset > 0 && offset <= localStartOffset && (await this.#remote().matchBefore(timestamp, offset));
+      if (!earlier) return found;
+      found = earlier;
     }
   }
 

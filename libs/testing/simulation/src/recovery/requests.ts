@@ -133,9 +133,10 @@ export async function readAll(cluster: Reachable, topic: string, startOffset: nu
       const isAborted = result.aborted.some(
         ({ producerId, firstOffset }) => producerId === header.producerId && firstOffset <= header.baseOffset,
       );
-      for (const { offset, key, value } of isAborted || isControl(header.attributes)
+      for (const { offset, timestamp, key, value } of isAborted || isControl(header.attributes)
         ? []
         : readRecords(bytes, position, (_, packed) => gunzipSync(packed))) {
+        check(timestamp <= header.maxTimestamp, "wrong-records", `searches by time miss offset ${offset} of ${topic}`);
         if (offset >= fetchOffset)
           entries.push({ offset, key: String(Buffer.from(key!)), value: value && String(Buffer.from(value)) });
       }

@@ -2,7 +2,7 @@ import { gzipSync } from "node:zlib";
 import { SeededRandom } from "@moldau/base";
 import { checkBucket, type Finding } from "@moldau/cluster-bucket";
 import { GROUP_METADATA_TOPIC, TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
-import { buildBatch, Codec } from "@moldau/record-batch";
+import { buildBatch, Codec, patchBatch } from "@moldau/record-batch";
 import { Cluster, type Disks, type Site } from "./cluster";
 import { beginTransaction } from "./coordinated-transaction";
 import { BucketDamage } from "./damage";
@@ -221,6 +221,8 @@ export class Scene {
       }),
       ...(transaction && { producerEpoch: 0, ...transaction, transactional: true }),
     });
+    // Sarama up to 1.45 sends no maximum timestamp.
+    if (this.#serial % 2 === 0) patchBatch(batch, 0, { baseOffset: 0, partitionLeaderEpoch: -1, maxTimestamp: -1 });
     const baseOffset = await append(this.cluster, topic, batch);
     this.acked += drafts.length;
     return drafts.map((each, at) => ({ ...each, offset: baseOffset + at }));
