@@ -230,3 +230,28 @@ it("a topic that only has the name of a schedule log has no schedules", async ()
   await send(cluster, [{ topic: "schedules.trains", key: "night", value: "22:05" }]);
   expect((await cluster.admin.listSchedules()).map(({ topic }) => topic)).not.toContain("trains");
 });
+
+it("the console and moldau consume show only committed records", async () => {
+  const topic = "payments";
+  await cluster.admin.createTopic({ name: topic, partitions: 1 });
+  const user = await logIn("auditor", ["topic", topic, "read"]);
+  const valueAt = (offset: number) => user.read("record", { topic, partition: 0, offset });
+  await using producer = createTransactionalProducer({ ...cluster.client, transactionalId: topic });
+  const withdrawn = producer.transaction(async (transaction) => {
+    await transaction.send({ topic, value: "withdrawn" });
+    throw new Error("no");
+  });
+  await expect(withdrawn).rejects.toThrow("no");
+  await producer.transaction((transaction) => transaction.send({ topic, value: "paid" }));
+  await producer.transaction(async (transaction) => {
+    await transaction.send({ topic, value: "open" });
+    // Offsets 1 and 3 are the markers.
+    expect(JSON.stringify(await valueAt(2))).toContain("paid");
+    for (const offset of [0, 4]) await expect(valueAt(offset)).rejects.toThrow(/^404 .*not committed/);
+    const config = join(cluster.data, "security/admin/client.properties");
+    const args = ["consume", topic, "-e", "--bootstrap", String(cluster.client.bootstrap), "--command-config", config];
+    const { stdout, stderr } = await promisify(execFile)(process.execPath, [launcher, ...args]);
+    expect(stdout).toBe("paid\n");
+    expect(stderr).toContain("payments-0 is read only up to an open transaction");
+  });
+});

@@ -60,9 +60,9 @@ export function consume(parent: Command, session: Session): void {
     .option("-D, --delimiter <text>", "print this after each record instead of a line break; \\t and \\xHH are allowed")
     .option("-Z, --print-null", "print NULL for null keys and values")
     .addOption(
-      new Option("--isolation <level>", "whether to print records of open and aborted transactions")
+      new Option("--isolation <level>", "read_uncommitted also prints records of open and aborted transactions")
         .choices(["read_uncommitted", "read_committed"])
-        .default("read_uncommitted"),
+        .default("read_committed"),
     )
     .option("--schema", "print values as JSON, each decoded with the schema that it references")
     .option("--key-schema", "like --schema, for keys")
@@ -105,6 +105,10 @@ async function run(session: Session, topic: string, options: Options): Promise<v
     await warnOfIncidents(session, admin, [topic]);
     return plan(admin, topic, { ...options, start, partitions });
   });
+  if (readPlan.kind === "assigned" && options.exit && readPlan.heldBack !== undefined) {
+    const remedy = "--isolation read_uncommitted prints the later records too";
+    await terminal.notes.write(`note: ${readPlan.heldBack} is read only up to an open transaction; ${remedy}\n`);
+  }
   // Nothing to wait for: the partitions end where reading would start.
   if (readPlan.kind === "assigned" && options.exit && readPlan.total === 0) return;
 
@@ -200,13 +204,15 @@ type Plan =
       ends: ReadonlyMap<string, number>;
       /** Number of offsets between starts and ends: an upper limit for the number of records. */
       total: number;
+      /** The first partition that has records after its end, because of an open transaction. */
+      heldBack: string | undefined;
     };
 
 /** Determines start and end offsets once, so that `-e` ends even while new records are written. */
 async function plan(
   admin: Admin,
   topic: string,
-  options: Pick<Options, "group" | "isolation"> & { start: Start; partitions: readonly number[] | undefined },
+  options: Pick<Options, "group" | "isolation" | "exit"> & { start: Start; partitions: readonly number[] | undefined },
 ): Promise<Plan> {
   const [described] = await withTopic(admin, topic, () => admin.describeTopics([topic]), "create");
   const { group, start, isolation } = options;
@@ -217,6 +223,11 @@ async function plan(
     throw new CliError(`topic ${topic} has no partition ${unknown}; it has 0 to ${all.length - 1}`);
   }
   const partitions = (options.partitions ?? all).map((partition) => ({ topic, partition }));
+  // The high watermarks come first, so that only an open transaction can keep an end below them.
+  const mayEndEarly = options.exit === true && isolation === "read_committed";
+  const watermarks = mayEndEarly
+    ? await admin.listOffsets(partitions, "latest", { isolation: "read_uncommitted" })
+    : [];
   const [latest, atTime] = await Promise.all([
     // While a transaction is open, read_committed consumers get no further than the last stable offset.
     admin.listOffsets(partitions, "latest", { isolation }),
@@ -228,7 +239,8 @@ async function plan(
   });
   const starts = start.kind === "end" ? wanted : await notBeforeLogStart(admin, wanted);
   const total = starts.reduce((sum, at) => sum + ((latest.get(partitionName(at)) ?? 0) - at.offset), 0);
-  return { kind: "assigned", starts, ends: latest, total };
+  const heldBack = [...watermarks].find(([name, offset]) => offset > (latest.get(name) ?? offset))?.[0];
+  return { kind: "assigned", starts, ends: latest, total, heldBack };
 }
 
 async function open(consumer: Consumer, topic: string, readPlan: Plan): Promise<void> {

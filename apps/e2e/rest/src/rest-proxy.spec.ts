@@ -1,7 +1,13 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { createInterface } from "node:readline";
-import { type Admin, createAdmin, createConsumer, type IncomingRecord } from "@moldau/client";
+import {
+  type Admin,
+  createAdmin,
+  createConsumer,
+  createTransactionalProducer,
+  type IncomingRecord,
+} from "@moldau/client";
 import { type RunningRestProxy, type StartOptions, startRestProxy } from "@moldau/rest-proxy";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { afterAllTests, type Ask, callerOf, eventually, roundRobin, useStallFreeTime } from "@moldau/e2e-support";
@@ -217,6 +223,39 @@ describe("consumer instances", () => {
       for (const at of [first, second]) await take(at, "timeout=0");
       expect(seen.size).toBe(400);
     });
+  });
+
+  it.each(["expires", "stops with its proxy"])("do not commit the last response if one %s", async (end) => {
+    const topic = end.split(" ")[0]!;
+    await create(topic);
+    await produce(topic, 1, 2);
+    const own = callerOf(await startProxy({ instanceIdleMs: end === "expires" ? 2_000 : 60_000 }));
+    const at = `/consumers/${topic}/instances/a`;
+    await own(`POST /consumers/${topic}`, { name: "a", format: "json", "auto.offset.reset": "earliest" });
+    await own(`POST ${at}/subscription`, { topics: [topic] });
+    for (const value of [1, 2])
+      expect((await own(`GET ${at}/records?timeout=20000&max_bytes=1`)).body).toMatchObject([{ value }]);
+    if (end === "expires")
+      await eventually(async () => expect((await own("GET /metrics")).text).toMatch(/instances 0\n/));
+    await proxies.pop()!.close();
+    const successor = await instance(topic);
+    await ok(`POST ${successor}/subscription`, { topics: [topic] });
+    expect(await values(successor)).toEqual([2]);
+    await ok(`DELETE ${successor}`);
+    expect(await committed(topic)).toEqual([2]);
+  });
+
+  it("skip aborted records, unless they ask for them", async () => {
+    await create("aborted");
+    await using producer = createTransactionalProducer({ bootstrap: cluster.bootstrap, transactionalId: "payer" });
+    const withdrawn = producer.transaction(async () => {
+      await producer.send({ topic: "aborted", value: "1" });
+      throw new Error("withdrawn");
+    });
+    await expect(withdrawn).rejects.toThrow("withdrawn");
+    await produce("aborted", 2);
+    expect(await values(await reader("aborted"))).toEqual([2]);
+    expect(await values(await reader("aborted", { "isolation.level": "read_uncommitted" }))).toEqual([1, 2]);
   });
 
   it("are limited in number, and end when idle", async () => {

@@ -10,6 +10,8 @@ import { nonNegative, text } from "../input";
 import type { ScanOptions } from "./scan";
 
 export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
+/** The records of an aborted transaction are not data, and those of an open one may yet be aborted. */
+const COMMITTED = { isolation: "read_committed" } as const;
 
 export const selectionFields = {
   topic: text,
@@ -35,7 +37,7 @@ export function partitionOf(
   return found;
 }
 
-/** The offsets that the selected partitions have at this moment. */
+/** The offsets that the selected partitions have at this moment, up to their first open transaction. */
 export async function selectedRanges(
   ctx: UserContext,
   description: TopicDescription,
@@ -46,7 +48,7 @@ export async function selectedRanges(
   const led = wanted.filter(({ leader }) => leader >= 0).map(({ partition }) => ({ topic, partition }));
   const [starts, ends] = await Promise.all([
     ctx.admin.listOffsets(led, timestampMs ?? "earliest"),
-    ctx.admin.listOffsets(led, "latest"),
+    ctx.admin.listOffsets(led, "latest", COMMITTED),
   ]);
   return {
     offline: wanted.filter(({ leader }) => leader < 0).map(({ partition }) => partition),
@@ -65,7 +67,7 @@ export function readerOf({ admin }: UserContext, topic: string, signal?: AbortSi
   return async function read(position, bytesMax) {
     const at = { topic, ...position };
     try {
-      return await admin.readRecords(at, { bytesMax, decompressedBytesMax: DECOMPRESSED_BYTES_MAX });
+      return await admin.readRecords(at, { bytesMax, decompressedBytesMax: DECOMPRESSED_BYTES_MAX, ...COMMITTED });
     } catch (error) {
       // The scan drops a window that was interrupted.
       if (signal?.aborted) return { records: [], nextOffset: at.offset };
@@ -89,5 +91,6 @@ export async function recordAt(
   partitionOf(await ctx.topic(topic), partition);
   const [record] = (await readerOf(ctx, topic)({ partition, offset }, 1)).records;
   if (record?.offset === offset) return record;
-  throw new HttpError(404, `there is no record at offset ${offset}; retention or compaction may have removed it`);
+  const why = "retention or compaction may have removed it, or its transaction is not committed";
+  throw new HttpError(404, `there is no record at offset ${offset}; ${why}`);
 }

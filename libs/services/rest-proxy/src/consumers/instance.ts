@@ -2,7 +2,8 @@
 //
 // States: unused → subscribed | assigned → (unsubscribe) unused; any → closed.
 // Between requests, it is suspended if its credentials are revoked or replaced; the next request reconnects it. Polled
-// records are held until a response has delivered them, and no commit goes beyond the first held record.
+// records are held until a response has delivered them, and no commit goes beyond the first held record. Automatic commits
+// also wait until the caller has confirmed the last response, because it may crash before it has processed the records.
 import { timerMs } from "@moldau/base";
 import {
   type Admin,
@@ -23,7 +24,7 @@ export interface InstanceSettings extends Pick<ConsumerOptions, "offsetReset" | 
   readonly group: string;
   readonly name: string;
   readonly format: Format;
-  /** Whether what was delivered is committed at the next read, before a rebalance, and at the end. */
+  /** Whether what was delivered is committed when the caller reads again, changes its partitions, or deletes the instance. */
   readonly commitsItself: boolean | undefined;
   readonly bytesMin: number;
   readonly waitMs: number | undefined;
@@ -62,6 +63,8 @@ export class Instance {
   private suspended: (TopicPartitionName & { offset: number | "committed" })[] | undefined;
   private isChecking = false;
   private held: IncomingRecord[] = [];
+  /** Whether the caller has moved on from the records that were delivered last. */
+  private isConfirmed = true;
   private lastRequest: Promise<unknown> = Promise.resolve();
   private requests = 0;
   private readonly idle: NodeJS.Timeout;
@@ -82,7 +85,10 @@ export class Instance {
   actAs(owner: Caller): void {
     const [before, next] = [this.owner, owner].map(({ client: { sasl } }) => JSON.stringify(sasl));
     this.owner = owner;
-    if (before !== next) this.suspend();
+    if (before === next) return;
+    // The caller is alive, and would get the last records again from the new consumer.
+    this.isConfirmed = true;
+    this.suspend();
   }
 
   /** Leaves the group if the cluster rejects the owner's credentials, so that the partitions go to other members. */
@@ -129,6 +135,7 @@ export class Instance {
   }
 
   async unsubscribe(): Promise<void> {
+    this.isConfirmed = true;
     await this.leave();
     this.topics = this.pattern = undefined;
     this.consumer = this.connect();
@@ -137,6 +144,7 @@ export class Instance {
   /** Replaces the assignment. Partitions that stay assigned keep their position. */
   async assign(partitions: readonly TopicPartitionName[]): Promise<void> {
     if (this.topics !== undefined) throw bothWays();
+    this.isConfirmed = true;
     await this.rewindAndCommit();
     const known = new Map(this.positions().map((each) => [partitionName(each), each.offset]));
     const distinct = new Map(partitions.map((each) => [partitionName(each), each]));
@@ -174,6 +182,7 @@ export class Instance {
     if (this.topics === undefined && this.assignment().length === 0) {
       throw new HttpError(Code.ILLEGAL_STATE, "this instance has nothing to read; subscribe, or assign partitions");
     }
+    this.isConfirmed = true;
     await this.commitIfAutomatic();
     await this.fill(read);
     // `delivered` uses this list instead of `this.held`, which a rebalance may replace meanwhile.
@@ -185,8 +194,17 @@ export class Instance {
     });
     return {
       records: held.slice(0, beyond < 0 ? held.length : Math.max(1, beyond)),
-      delivered: (count) => this.life.onDelivered(held.splice(0, count).length),
+      delivered: (count) => {
+        if (count > 0) this.isConfirmed = false;
+        this.life.onDelivered(held.splice(0, count).length);
+      },
     };
+  }
+
+  /** Closes the instance at its caller's request, which confirms the last response. */
+  delete(): Promise<void> {
+    this.isConfirmed = true;
+    return this.close();
   }
 
   /** Ends a waiting read, and leaves the group. Never rejects. */
@@ -275,7 +293,7 @@ export class Instance {
 
   /** A failure loses nothing: the next commit makes up for it, or the records are delivered again. */
   private async commitIfAutomatic(): Promise<void> {
-    if (this.settings.commitsItself) await this.commit().catch(this.life.onProblem);
+    if (this.settings.commitsItself && this.isConfirmed) await this.commit().catch(this.life.onProblem);
   }
 
   private connect(): Consumer {

@@ -83,7 +83,8 @@ export class Instances {
       throw new HttpError(Code.TOO_MANY, `this proxy has ${this.own.size} consumer instances; ${remedy}`);
     }
     const { consumer: defaults, commitsByDefault = true, log } = this.options;
-    const { offsetReset = defaults?.offsetReset, isolation = defaults?.isolation } = given;
+    const { offsetReset = defaults?.offsetReset ?? "latest", isolation = defaults?.isolation ?? "read_committed" } =
+      given;
     const settings = {
       ...defaults,
       ...given,

@@ -83,8 +83,8 @@ export const PROXY_KEYS = {
   "consumer.auto.offset.reset": {
     type: "string",
     values: ["earliest", "latest", "none"],
-    defaultText: "Kafka's defaults",
-    documentation: "Defaults for consumer instances.",
+    defaultText: "Kafka's defaults, but `read_committed`",
+    documentation: "Defaults for consumer instances, which skip aborted records and wait for open transactions.",
   },
   "consumer.enable.auto.commit": { type: "boolean" },
   "consumer.isolation.level": { type: "string", values: ["read_committed", "read_uncommitted"] },

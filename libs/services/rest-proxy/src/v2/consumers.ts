@@ -52,7 +52,7 @@ export const consumerOperations = [
     method: "DELETE",
     path: "/consumers/{group}/instances/{instance}",
     summary: "Delete a consumer instance",
-    handle: (ctx) => ctx.instances.atOwner(ctx, (instance) => instance.close()),
+    handle: (ctx) => ctx.instances.atOwner(ctx, (instance) => instance.delete()),
   }),
   onInstance(
     {
