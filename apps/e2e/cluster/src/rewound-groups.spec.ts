@@ -1,7 +1,7 @@
 // The only replica of a topic loses its disk in a cluster of separate processes, and its partition starts again at offset 0.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Admin, createAdmin, createProducer, createWorker, text } from "@moldau/client";
+import { type Admin, createAdmin, createConsumer, createProducer, createWorker, text } from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
 import { startCluster, type TestCluster } from "@moldau/testkit";
 import { Kafka, logLevel } from "kafkajs";
@@ -79,6 +79,14 @@ it("cuts the offsets of idle, running and share groups, but not after a kill, an
   expect((await admin.compareReplicas())!.losses).toEqual([]);
   await admin.deleteGroup("ahead");
 
+  // Like librdkafka when it starts, kafkajs will continue these groups without validating their leader epochs.
+  for (const groupId of ["epochs", "validating"]) {
+    await using reader = createConsumer({ ...cluster.client, groupId, offsetReset: "earliest" });
+    await reader.assign([{ topic: "pay", partition: 0, offset: "committed" }]);
+    for (let count = 0; count < 21;) count += (await reader.poll(100)).length;
+    await reader.commit();
+  }
+
   await cluster.stopNode(2);
   rmSync(join(cluster.dataDir, "broker-2"), { recursive: true });
   await cluster.startNode(2);
@@ -94,9 +102,21 @@ it("cuts the offsets of idle, running and share groups, but not after a kill, an
   await Promise.all([resumed.consumer.disconnect(), running.consumer.disconnect()]);
   expect(resumed.values).toEqual(news);
   expect(jobs.toSorted()).toEqual(news.toSorted());
+  const unvalidated = await consume("epochs");
+  await until(() => unvalidated.values.includes("new-29")).finally(() => unvalidated.consumer.disconnect());
+  expect(unvalidated.values).toEqual(news);
+  const onTruncated = jest.fn();
+  await using validating = createConsumer({ ...cluster.client, groupId: "validating", onTruncated });
+  await validating.assign([{ topic: "pay", partition: 0, offset: "committed" }]);
+  await eventually(async () => expect(String((await validating.poll(100))[0]?.value)).toBe("new-0"));
+  expect(onTruncated.mock.calls).toEqual([[{ topic: "pay", partition: 0, offset: 21, divergingOffset: 0 }]]);
   await eventually(async () => {
     const [loss, ...others] = (await admin.compareReplicas())!.losses!;
-    expect([loss!.from, loss!.groups!.toSorted(), others]).toEqual([0, ["idle", "queue", "running"], []]);
+    expect([loss!.from, loss!.groups!.toSorted(), others]).toEqual([
+      0,
+      ["epochs", "idle", "queue", "running", "validating"],
+      [],
+    ]);
   });
   expect(await moldau("cluster health")).toMatch(/committed records are lost: offsets 0-\d+ of pay-0/);
   expect(await moldau("cluster replicas pay")).toMatch(/groups that had read the records: .*queue/);

@@ -33,6 +33,14 @@ export type DescribedConsumerGroup = Draft<ConsumerGroupDescribeResponse["groups
 export type ListedGroup = Draft<ListGroupsResponse["groups"][number]>;
 export type FetchedGroupOffsets = Draft<OffsetFetchResponse["groups"][number]>;
 
+/** The log start offset and the high watermark of a partition. */
+export interface LogRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly start: number;
+  readonly end: number;
+}
+
 /**
  * Requests to a shard of groups, and their replies. Each call is about one group of the shard, or about all of them. The coordinator role
  * splits requests about several groups.
@@ -102,6 +110,8 @@ export interface GroupCalls extends ShareCalls, StreamsCalls {
   findOutdatedOffsets: { ask: object; reply: { offsets: OutdatedOffset[]; awaitsTransaction: boolean } };
   /** Replaces outdated offsets: see `cut-offsets.ts`. */
   cutOffsets: { ask: { offsets: readonly OutdatedOffset[] }; reply: null };
+  /** The response to the event "offsets overdue": see `expire-offsets.ts`. */
+  expireOverdueOffsets: { ask: { ranges: readonly LogRange[] }; reply: null };
 }
 
 export type GroupCallName = keyof GroupCalls;

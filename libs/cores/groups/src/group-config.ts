@@ -24,6 +24,8 @@ export interface GroupConfig {
   offsetMetadataMaxBytes: number;
   /** `offsets.retention.minutes`, in milliseconds. */
   offsetsRetentionMs: number;
+  /** Whether offsets outlast that time while their records are retained. True unless the key is set. */
+  keepsRetainedOffsets: boolean;
   offsetsRetentionCheckIntervalMs: number;
 }
 

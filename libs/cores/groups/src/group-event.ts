@@ -49,4 +49,10 @@ export type GroupEvent =
     }
   /** The driver should call `findOutdatedOffsets`. */
   | { readonly event: "outdated offset committed"; readonly groupId: string }
-  | { readonly event: "offsets expired"; readonly groupId: string; readonly count: number };
+  /** The driver should call `expireOverdueOffsets`. */
+  | { readonly event: "offsets overdue"; readonly partitions: readonly { topic: string; partition: number }[] }
+  | {
+      readonly event: "offsets expired" | "offsets expired to make room";
+      readonly groupId: string;
+      readonly count: number;
+    };

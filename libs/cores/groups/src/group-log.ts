@@ -4,7 +4,7 @@ import { decodeConsumerRecord, encodeConsumerRecord } from "./consumer/consumer-
 import { isConsumerRecord } from "./consumer/consumer-record";
 import type { CommittedOffset, GroupRecord, TransactionMarkerRecord, TransactionRef } from "./group-record";
 import { largeOffsetTag, offsetFields, readLargeOffset } from "./offsets/large-offsets";
-import { readRewindsSeen, rewindsSeenTag } from "./offsets/rewinds";
+import { movedFromTag, readMovedFrom, readRewindsSeen, rewindsSeenTag } from "./offsets/rewinds";
 import { decodeShareRecord, encodeShareRecord } from "./share/share-record";
 import { decodeStreamsRecord, encodeStreamsRecord } from "./streams/streams-log";
 import { isStreamsRecord } from "./streams/streams-record";
@@ -35,14 +35,15 @@ export function encodeGroupRecord(record: Exclude<GroupRecord, TransactionMarker
         ? { leaderEpoch: value.leaderEpoch }
         : { expireTimestamp: value.expireTimestampMs }),
     };
-    // Kafka's schema has no place for these two fields of `CommittedOffset`. They are stored as tagged fields, which Kafka
-    // ignores. The version with tags has no expiry time, so each tag also carries that.
-    const { largeOffset, rewindsSeenMs, expireTimestampMs } = value;
+    // Kafka's schema has no place for these fields of `CommittedOffset`. They are stored as tagged fields, which Kafka
+    // ignores. The version with tags has no expiry time, so the first two tags also carry that.
+    const { largeOffset, rewindsSeenMs, movedFrom, expireTimestampMs } = value;
     if (largeOffset === undefined && rewindsSeenMs === undefined)
       return groupRecords.write("OffsetCommit", key, draft, version);
     const unknownTags = [
       ...(largeOffset === undefined ? [] : [largeOffsetTag(largeOffset, expireTimestampMs)]),
       ...(rewindsSeenMs === undefined ? [] : [rewindsSeenTag(rewindsSeenMs, expireTimestampMs)]),
+      ...(movedFrom === undefined ? [] : [movedFromTag(movedFrom)]),
     ];
     return groupRecords.write("OffsetCommit", key, { ...draft, unknownTags }, OFFSET_VALUE_VERSION_WITH_TAGS);
   }
@@ -132,5 +133,6 @@ function decodeCommittedOffset(value: OffsetValue | LegacyOffsetValue): Committe
     ...offsetFields(value.offset),
     ...("unknownTags" in value && readLargeOffset(value.unknownTags)),
     ...("unknownTags" in value && readRewindsSeen(value.unknownTags)),
+    ...("unknownTags" in value && readMovedFrom(value.unknownTags)),
   };
 }

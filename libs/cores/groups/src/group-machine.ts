@@ -8,7 +8,7 @@ import { describeConsumerGroup } from "./consumer/describe-consumer-group";
 import { deleteGroup, deleteGroupOffsets } from "./delete-group";
 import { deleteOffsets, forgetTopics } from "./offsets/delete-offsets";
 import { describe, list } from "./describe-groups";
-import { expireOffsets } from "./offsets/expire-offsets";
+import { expireOffsets, expireOverdueOffsets } from "./offsets/expire-offsets";
 import { committedPartitions, fetchOffsets } from "./offsets/fetch-offsets";
 import type { GroupReply, GroupRequest } from "./group-calls";
 import type { GroupConfig } from "./group-config";
@@ -108,6 +108,9 @@ export class GroupMachine implements ShardMachine<GroupRequest, GroupReply, Grou
         break;
       case "cutOffsets":
         cutOffsets(state, call, request, step);
+        break;
+      case "expireOverdueOffsets":
+        expireOverdueOffsets(state, call, request, step);
         break;
       case "shareHeartbeat":
       case "shareDescribe":

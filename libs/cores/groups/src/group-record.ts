@@ -53,6 +53,8 @@ export interface CommittedOffset {
    * to this time. It is absent if the commit time already shows that.
    */
   readonly rewindsSeenMs?: number;
+  /** What the client had committed, if that had a leader epoch and was moved back after a rewind. */
+  readonly movedFrom?: { readonly offset: number; readonly leaderEpoch: number };
 }
 
 /** Value of a classic group's metadata. Source: GroupMetadataValue.json. */

@@ -12,6 +12,16 @@ import { StreamsGroup } from "./streams/streams-group";
 import { isStreamsRecord, type StreamsRecord } from "./streams/streams-record";
 import { lazySubscribedTopics } from "./subscribed-topics";
 import { TransactionGuards } from "./offsets/transaction-guards";
+import type { LogRange } from "./group-calls";
+
+/** One pass over all groups that deletes expired offsets (`expire-offsets.ts`). Its maps are by `TOPIC-PARTITION`. */
+export interface ExpiryRound {
+  /** The groups that it still has to check, in reverse order. */
+  readonly groupIds: string[];
+  /** What the leaders have told about their logs. If undefined, the round collects the partitions to ask about in `overdue`. */
+  readonly ranges: ReadonlyMap<string, LogRange> | undefined;
+  readonly overdue: Map<string, Pick<LogRange, "topic" | "partition">>;
+}
 
 /**
  * All groups and offsets of one shard, which is one partition of `__consumer_offsets`. `replay` applies the records of that
@@ -29,8 +39,8 @@ export class GroupState {
   /** Detects a transaction that ends while its TxnOffsetCommit is being verified. */
   readonly guards: TransactionGuards;
   private readonly offsets: OffsetStore;
-  /** The groups that the current round of expiry still has to check, in reverse order; undefined between rounds. */
-  toExpire: string[] | undefined;
+  /** Undefined between rounds. */
+  expiry: ExpiryRound | undefined;
   /** Numbers replayed offsets in the order of the log; their log offsets are unknown before the append. Never reused after a rollback. */
   private lastOrder = 0;
 

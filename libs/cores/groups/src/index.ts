@@ -39,7 +39,7 @@ export {
 } from "./group-record";
 export { GroupState } from "./group-state";
 export { countGroups, findGroup, groupIdsOf } from "./group-types";
-export type { OutdatedOffset } from "./group-calls";
+export type { LogRange, OutdatedOffset } from "./group-calls";
 export { type ReadPartition, readPartitions } from "./read-partitions";
 export { type Assignment, assignmentOf } from "./consumer/assignment";
 export type { DescribedShareGroup } from "./share/share-calls";

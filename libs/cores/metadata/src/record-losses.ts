@@ -7,7 +7,7 @@ import type { RecordLoss } from "@moldau/extensions";
 import { partitionKey } from "./balancer-intent";
 import type { MetadataImage } from "./image";
 import type { MetadataRecord } from "./records";
-import type { LostRange, ReplicaDoubt } from "./stored/schemas";
+import type { LossReader, LostRange, ReplicaDoubt } from "./stored/schemas";
 import { storedDocuments } from "./stored/stored-documents";
 
 type Image = Pick<MetadataImage, "configs">;
@@ -19,9 +19,9 @@ interface PartitionId {
 const { replicaDoubts, recordLosses } = storedDocuments;
 /** Further losses of a partition are merged with the last one of their kind. */
 const RANGES_MAX = 16;
-/** These limits make all ranges of a partition fit into one record. The coordinators' logs still name every group. */
-const GROUPS_MAX = 5;
-const GROUP_ID_LENGTH_MAX = 64;
+/** Bounds the metadata of a partition. The coordinators' logs name every group. */
+const GROUPS_MAX = 1_000;
+const GROUP_ID_LENGTH_MAX = 1_000;
 
 export function replicaDoubtsOf(image: Image, id: PartitionId): Map<NodeId, ReplicaDoubt> {
   const doubts = replicaDoubts.doubt.all(image, partitionKey(id));
@@ -52,7 +52,12 @@ export function recordLossesOf(image: MetadataImage): RecordLoss[] {
     // The topic may be gone, in metadata where a controller of release 0.5 has deleted it without its losses.
     const topic = image.topicsById.get(topicId)?.name;
     if (topic === undefined) return [];
-    return (recordLosses.ranges.read(image, key) ?? []).map((range) => ({ topic, partition: Number(index), ...range }));
+    const readers = [...recordLosses.reader.all(image, key).values()];
+    return (recordLosses.ranges.read(image, key) ?? []).map((range) => {
+      const own = readers.filter(({ from }) => !range.isAborted && range.from <= from && from < range.to);
+      const groups = [...new Set([...(range.groups ?? []), ...own.map(({ groupId }) => groupId)])];
+      return { topic, partition: Number(index), ...range, ...(groups.length > 0 && { groups }) };
+    });
   });
 }
 
@@ -63,15 +68,20 @@ export function recordLossRecord(image: Image, id: PartitionId, added: LostRange
   for (const range of [...(recordLosses.ranges.read(image, key) ?? []), added].sort((a, b) => a.from - b.from)) {
     const last = ranges.findLast(({ isAborted }) => isAborted === range.isAborted);
     const isMerged = last !== undefined && (range.from <= last.to || ranges.length >= RANGES_MAX);
-    if (isMerged) ranges[ranges.indexOf(last)] = withGroups({ ...last, to: Math.max(last.to, range.to) }, range.groups);
-    else ranges.push(withGroups(range, []));
+    if (isMerged) ranges[ranges.indexOf(last)] = { ...range, ...last, to: Math.max(last.to, range.to) };
+    else ranges.push(range);
   }
   return recordLosses.ranges.record(ranges, key);
 }
 
-function withGroups(range: LostRange, added: readonly string[] = []): LostRange {
-  const groups = new Set([...(range.groups ?? []), ...added].map((id) => id.slice(0, GROUP_ID_LENGTH_MAX)));
-  return groups.size === 0 ? range : { ...range, groups: [...groups].slice(0, GROUPS_MAX) };
+/** Notes a group that had read the lost records from `from` on. A repeated report changes nothing. */
+export function lossReaderRecords(image: Image, id: PartitionId, { groupId, from }: LossReader): MetadataRecord[] {
+  const key = partitionKey(id);
+  const reader = { groupId: groupId.slice(0, GROUP_ID_LENGTH_MAX), from };
+  const name = `${from}.${reader.groupId}`;
+  // One of the values has the ranges.
+  const isFull = recordLosses.values(image, key).size > GROUPS_MAX;
+  return isFull || recordLosses.reader.read(image, key, name) ? [] : [recordLosses.reader.record(reader, key, name)];
 }
 
 export function clearRecordLosses(image: Image, id: PartitionId): MetadataRecord[] {

@@ -24,6 +24,7 @@ import { groupKind, type GroupShards } from "./groups/group-kind";
 import { registerGroupMetrics, registerTenantQueues } from "./groups/group-metrics";
 import { withHolds } from "./groups/holds";
 import { OffsetCuts } from "./groups/offset-cuts";
+import { reviewOverdueOffsets } from "./groups/overdue-offsets";
 import { whyNoStreamsGroups } from "./groups/streams-settings-of";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
@@ -153,7 +154,7 @@ function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
   const matcher = new Matcher((error) =>
     log.error({ err: error }, "the thread that matches regular expressions failed; it restarts on demand"),
   );
-  const topics = new ClusterTopics(image, matcher, context.access);
+  const topics = new ClusterTopics(image, matcher, context.access, (groupId): boolean => admission.isCrowded(groupId));
   const cuts = new OffsetCuts(base);
   const shards = createGroupShards(config, base, { topics, cuts }, (event) => {
     if (event.event === "rebalance completed" && counters.rebalances !== undefined) counters.rebalances.value++;
@@ -190,6 +191,10 @@ function createGroupShards(
     onOpened: checkOffsets,
     onEvent(event, identity) {
       if (event.event === "outdated offset committed") checkOffsets(identity);
+      if (event.event === "offsets overdue") {
+        const shard = shards.find(identity);
+        if (shard !== undefined) void reviewOverdueOffsets(base, shard, event.partitions);
+      }
       onEvent(event);
     },
   });

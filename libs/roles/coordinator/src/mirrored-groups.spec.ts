@@ -130,7 +130,7 @@ it("fences the members of a group that the source has taken back, and lets them 
 });
 
 it("keeps copied offsets until the retention has passed after the mirror's end", async () => {
-  await start({ "offsets.retention.check.interval.ms": "20" });
+  await start({ "offsets.retention.minutes": "10080", "offsets.retention.check.interval.ms": "20" });
   // Version 1 of OffsetCommit has the time of the commit.
   const { writeRequest: write, readResponse: read } = apis.get(ApiKey.OffsetCommit)!;
   const commitLongAgo = async (id: string) => {

@@ -59,7 +59,7 @@ export interface RecordLoss {
   to: number;
   /** The offsets span a transaction whose outcome is lost. It was aborted, although its producer may have committed it. */
   isAborted?: true;
-  /** The first few groups that had read the records. */
+  /** The groups that had read the records, up to 1,000 for a partition. */
   groups?: string[];
 }
 

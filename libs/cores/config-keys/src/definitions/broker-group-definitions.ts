@@ -144,7 +144,8 @@ export const brokerGroupRows = {
   "offsets.retention.minutes": {
     type: "int",
     default: 10_080,
-    documentation: "How long the committed offsets of an empty group are retained.",
+    documentation:
+      "How long the committed offsets of an empty group are retained. Unless this key is set, they are also kept while their topic has the records at which the group would continue, and the coordinator has memory for them.",
     ...high,
     min: 1,
   },

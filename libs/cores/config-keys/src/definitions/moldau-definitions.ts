@@ -228,7 +228,7 @@ export const moldauRows = {
     type: "int",
     default: 60,
     documentation:
-      "While more of its heap is in use, a coordinator rejects new groups and transactional ids. It rejects those of the tenant that has the most from four fifths of this value on.",
+      "A coordinator rejects new groups, offsets and transactional ids while more of its heap is in use, or would be after the failure of another coordinator. It rejects those of the tenant that has the most from four fifths of this value on.",
     min: 1,
     max: 100,
   },

@@ -7,6 +7,7 @@ import {
   clearReplicaDoubts,
   type MetadataImage,
   type MetadataRecord,
+  lossReaderRecords,
   recordLossesOf,
   recordLossRecord,
   rewindRemoval,
@@ -32,9 +33,10 @@ interface ReportedLoss {
 export function reportRecordLoss(image: MetadataImage, loss: ReportedLoss, nowMs: number): Decision<undefined> {
   const { topicId, partition, from, to, isAborted = false, groupId } = loss;
   if (image.partition(topicId, partition) === undefined || from >= to) return { records: [], reply: undefined };
-  const range = { from, to, ...(isAborted && { isAborted }), ...(groupId !== undefined && { groups: [groupId] }) };
+  const range = { from, to, ...(isAborted && { isAborted }) };
+  const reader = groupId === undefined ? [] : lossReaderRecords(image, loss, { groupId, from });
   const rewind = isAborted || groupId !== undefined ? [] : rewindOfLoss(image, { topicId, partition, from, to }, nowMs);
-  return { records: [recordLossRecord(image, loss, range), ...rewind], reply: undefined };
+  return { records: [recordLossRecord(image, loss, range), ...reader, ...rewind], reply: undefined };
 }
 
 /** Ends the incidents of these topics, or without topics all of them. Returns the losses. */

@@ -277,6 +277,19 @@ describe.each([
     },
   );
 
+  it("a loss names every group that had read its records, once", () => {
+    begin({});
+    const report = (loss: { from: number; to: number; groupId: string }) =>
+      world.decide(reportRecordLoss(world.image, { topicId: topic().id, partition: 0, ...loss }, 0));
+    const groups = Array.from({ length: 60 }, (_, i) => `${"g".repeat(200)}${i}`);
+    for (const groupId of [...groups, ...groups]) report({ from: 2, to: 9, groupId });
+    report({ from: 20, to: 30, groupId: "late" });
+    const losses = world.decide(acknowledgeRecordLosses(world.image, []));
+    expect(losses.map((loss) => loss.groups!.toSorted())).toEqual([groups.toSorted(), ["late"]]);
+    report({ from: 2, to: 9, groupId: "next" });
+    expect(recordLossesOf(world.image).map((loss) => loss.groups)).toEqual([["next"]]);
+  });
+
   it("a reported loss stores one rewind, unless it is a group's or an election accounts for it", () => {
     begin({});
     const id = { topicId: topic().id, partition: 0 };

@@ -55,6 +55,8 @@ export interface ClusterView {
   /** Whether a tenant's client would get other full names for its subscription now, because an alias has changed. */
   isOutdated?(subscription: readonly string[], tenant: string): boolean;
   overrides(groupId: string): GroupOverrides;
+  /** Whether new groups will soon lack room, in the coordinator's memory or within the limit of this group's tenant. */
+  isCrowded?(groupId: string): boolean;
   /** The rewinds of a partition, oldest first. */
   rewinds(topic: string, partition: number): readonly PartitionRewind[];
 }

@@ -1,13 +1,12 @@
 // After a partition has lost records, a group whose offset is beyond the first lost record would skip new records. Such an offset
-// is outdated (`rewinds.ts`). To cut it is to record a replacement, which is moved back unless the consumer can detect the loss
-// itself.
+// is outdated (`rewinds.ts`). To cut it is to record a replacement, which is not beyond that record.
 import type { CallId } from "@moldau/shards";
 import type { GroupCalls, OutdatedOffset } from "../group-calls";
 import { TOMBSTONES_PER_STEP } from "../group-config";
 import type { GroupState } from "../group-state";
 import { findGroup } from "../group-types";
 import type { Step } from "../step";
-import { afterRewinds, isValidatedByConsumer } from "./rewinds";
+import { afterRewinds } from "./rewinds";
 
 /**
  * Lists some of the outdated offsets. A partition with a pending offset of an open transaction has to wait, because a later
@@ -37,7 +36,7 @@ function* outdatedOffsetsIn(state: GroupState): Generator<OutdatedOffset> {
 }
 
 /**
- * Replaces those of the offsets that are still outdated, and removes the members that cannot notice a loss. A member's position
+ * Replaces those of the offsets that are still outdated, and removes the members, which may not notice the loss. A member's position
  * may be beyond the rewind even if its committed offset is not. A removed member cannot commit that position, and fetches the offsets
  * when it joins again.
  */
@@ -48,7 +47,7 @@ export function cutOffsets(state: GroupState, call: CallId, ask: GroupCalls["cut
     const value = committed && afterRewinds(committed, state.cluster.rewinds(topic, partition))?.replacement;
     if (value === undefined || state.pending.has(groupId, topic, partition)) continue;
     step.record({ kind: "offset", groupId, topic, partition, value });
-    if (!isValidatedByConsumer(value)) reasons.set(groupId, `${topic}-${partition} may have lost records`);
+    reasons.set(groupId, `${topic}-${partition} may have lost records`);
   }
   for (const [groupId, reason] of reasons) {
     const found = findGroup(state, groupId);

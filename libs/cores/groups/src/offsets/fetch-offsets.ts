@@ -72,5 +72,9 @@ function partitionResponse(
     committedLeaderEpoch: committed?.leaderEpoch ?? -1,
     metadata: committed?.metadata ?? "",
     errorCode,
+    ...(committed?.movedFrom && {
+      movedFromOffset: committed.movedFrom.offset,
+      movedFromLeaderEpoch: committed.movedFrom.leaderEpoch,
+    }),
   };
 }

@@ -8,6 +8,7 @@ import type { PartitionRewind } from "../consumer/cluster-view";
 import type { CommittedOffset } from "../group-record";
 
 const REWINDS_SEEN_TAG = 77_009;
+const MOVED_FROM_TAG = 77_010;
 /** A coordinator learns of a rewind within this time by its own clock, or else it has lost its shards. */
 const NOTICE_MS = 60_000;
 
@@ -33,11 +34,6 @@ export interface RewoundOffset {
   readonly replacement: CommittedOffset;
 }
 
-/** With a leader epoch, the consumer finds the loss itself, and its application may choose how to continue (KIP-320). */
-export function isValidatedByConsumer({ leaderEpoch }: CommittedOffset): boolean {
-  return leaderEpoch >= 0;
-}
-
 /** Returns the correction of an outdated offset, or undefined if the offset is not outdated. `rewinds` are ordered by time. */
 export function afterRewinds(
   committed: CommittedOffset,
@@ -46,8 +42,18 @@ export function afterRewinds(
   const missed = rewinds.filter((rewind) => isMissedBy(committed, rewind));
   if (missed.length === 0) return undefined;
   const firstLostOffset = Math.min(committed.offset, ...missed.map((rewind) => rewind.offset));
-  const offset = isValidatedByConsumer(committed) ? committed.offset : firstLostOffset;
-  return { firstLostOffset, replacement: { ...committed, offset, rewindsSeenMs: rewinds.at(-1)!.atMs } };
+  const replacement = { ...movedBack(committed, firstLostOffset), rewindsSeenMs: rewinds.at(-1)!.atMs };
+  return { firstLostOffset, replacement };
+}
+
+/**
+ * A leader epoch does not show that the consumer validates its offset (KIP-320): librdkafka does not when it starts, and another
+ * client may continue the group. The epoch belongs to a lost record, so it is kept only as a part of the former position.
+ */
+function movedBack(committed: CommittedOffset, to: number): CommittedOffset {
+  const { offset, leaderEpoch } = committed;
+  if (to === offset) return committed;
+  return { ...committed, offset: to, leaderEpoch: -1, ...(leaderEpoch >= 0 && { movedFrom: { offset, leaderEpoch } }) };
 }
 
 /**
@@ -60,8 +66,28 @@ export function withRewindsSeen(
 ): CommittedOffset {
   if (former !== undefined && rewinds.some((rewind) => isMissedBy(former, rewind)))
     return { rewindsSeenMs: seenMsOf(former), ...committed };
+  // A consumer that is no member cannot be removed, but its leader epoch shows that it has kept its position from before the cut.
+  const ignored = former?.movedFrom && rewinds.find((rewind) => isLostIn(rewind, committed));
+  if (ignored) return { rewindsSeenMs: ignored.atMs - 1, ...committed };
   const latestMs = rewinds.at(-1)?.atMs ?? -Infinity;
   return seenMsOf(committed) >= latestMs ? committed : { rewindsSeenMs: latestMs, ...committed };
+}
+
+function isLostIn(rewind: PartitionRewind, { offset, leaderEpoch }: CommittedOffset): boolean {
+  return offset > rewind.offset && leaderEpoch >= 0 && leaderEpoch < (rewind.leaderEpoch ?? -1);
+}
+
+export function movedFromTag({ offset, leaderEpoch }: NonNullable<CommittedOffset["movedFrom"]>): TaggedField {
+  const writer = new Writer();
+  writer.int64(offset);
+  writer.int32(leaderEpoch);
+  return { tag: MOVED_FROM_TAG, data: writer.toBytes() };
+}
+
+export function readMovedFrom(tags: readonly TaggedField[] = []): Partial<CommittedOffset> | undefined {
+  const field = tags.find(({ tag }) => tag === MOVED_FROM_TAG);
+  const reader = field && new Reader(field.data);
+  return reader && { movedFrom: { offset: reader.int64(), leaderEpoch: reader.int32() } };
 }
 
 /** The tag also holds the expiry time, because no version of the record has both that field and tags. */

@@ -11,6 +11,7 @@ import {
 /** Topics for tests. Their ids contain their names, so that tests can show names. */
 export class FakeTopics implements ClusterView {
   topicsVersion = 0;
+  isCrowded = (): boolean => false;
   readonly groupOverrides = new Map<string, GroupOverrides>();
   /** By `TOPIC-PARTITION`. */
   readonly partitionRewinds = new Map<string, PartitionRewind[]>();

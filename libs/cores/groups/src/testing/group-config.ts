@@ -24,5 +24,6 @@ export const testGroupConfig: GroupConfig = {
   groupStreamsMaxSize: 2_147_483_647,
   offsetMetadataMaxBytes: 4_096,
   offsetsRetentionMs: 7 * 24 * 3_600_000,
+  keepsRetainedOffsets: false,
   offsetsRetentionCheckIntervalMs: 600_000,
 };

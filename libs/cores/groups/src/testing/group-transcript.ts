@@ -19,6 +19,7 @@ import {
   type GroupRecord,
   type GroupReply,
   type GroupRequest,
+  type LogRange,
   sizeOfGroupRecord,
 } from "../index";
 import { FakeTopics, idOf } from "./fake-topics";
@@ -93,6 +94,8 @@ export class GroupTranscript {
     } else if (first === "streams") this.topics.groupOverrides.set("g", { streams: streamsOverridesOf(parse(line)) });
     else if (first === "rewind") this.rewind(second, parse(line));
     else if (first === "cut") this.cut();
+    else if (first === "ranges") this.submit("ranges", { call: "expireOverdueOffsets", ranges: rangesOf(parse(line)) });
+    else if (first === "crowded") this.topics.isCrowded = () => true;
     else if (first === "hold") this.holding = true;
     else if (first === "commit") {
       this.holding = false;
@@ -415,7 +418,17 @@ function partitions(text: string): [string, [number, string][]][] {
 }
 
 /** Parses numbers, lists (`a,b`) and words. */
-function configValue(text: string): number | string | string[] {
+/** Reads words such as `orders-0=5..9`. */
+function rangesOf(words: Words): LogRange[] {
+  return Array.from(words, ([name, range]) => {
+    const [topic, partition] = name.split("-");
+    const [start, end] = range.split("..").map(Number);
+    return { topic: topic!, partition: Number(partition), start: start!, end: end! };
+  });
+}
+
+function configValue(text: string): boolean | number | string | string[] {
+  if (text === "true") return true;
   if (/^\d+$/.test(text)) return Number(text);
   return text.includes(",") ? text.split(",") : text;
 }

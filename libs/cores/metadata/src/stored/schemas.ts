@@ -159,6 +159,13 @@ interface MissingVolume {
 
 export type LostRange = Pick<RecordLoss, "from" | "to" | "isAborted" | "groups">;
 
+/** A group that had read lost records. Stored ranges may name further groups. */
+export interface LossReader {
+  readonly groupId: string;
+  /** The first lost offset. */
+  readonly from: number;
+}
+
 /** A partition may have continued below offsets that consumers had reached. */
 export interface StoredRewind {
   /** The epoch of the unclean election. It is absent if a replica has found the loss later. */

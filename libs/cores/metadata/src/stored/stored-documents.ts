@@ -23,6 +23,7 @@ import type {
   AclPolicy,
   BucketTerm,
   ClientPlan,
+  LossReader,
   LostRange,
   Mirror,
   MirrorAcl,
@@ -84,7 +85,10 @@ export const storedDocuments = {
   /** The doubts about replicas, by `partitionKey`, and then by node id. */
   replicaDoubts: resource(CLUSTER, "replica-doubts-*", { doubt: short("*", json<ReplicaDoubt>()) }),
   /** The lost offsets that no administrator has acknowledged, by `partitionKey`. */
-  recordLosses: resource(CLUSTER, "record-losses-*", { ranges: short("ranges", json<LostRange[]>()) }),
+  recordLosses: resource(CLUSTER, "record-losses-*", {
+    ranges: short("ranges", json<LostRange[]>()),
+    reader: short("reader.*", json<LossReader>()),
+  }),
   /** The rewinds of partitions, by `partitionKey`, and then by the controller's time. They outlast the acknowledgement of a loss. */
   rewinds: resource(CLUSTER, "rewinds-*", { rewind: short("*", json<StoredRewind>()) }),
   /** A restore reads the policy to keep topics without ACLs closed. An earlier release restores it as it is, which is harmless. */

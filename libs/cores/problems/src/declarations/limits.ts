@@ -34,9 +34,9 @@ export const LIMIT_PROBLEMS = {
     text: ({ nodeId, count }: Counted) =>
       `coordinator ${nodeId} rejects new groups, offsets or transactional ids, because its heap is nearly full with ${count} groups and ids; delete unused groups, or add coordinators`,
     cause:
-      "The heap of a coordinator has reached `moldau.coordinator.heap.percent.max`. Existing groups keep working, except on partitions for which they have no offset yet.",
+      "The heap of a coordinator has reached `moldau.coordinator.heap.percent.max`, or would after the failure of another one. Existing groups keep working, except on partitions for which they have no offset yet.",
     remedy:
-      "Delete unused groups, lower `offsets.retention.minutes`, add coordinators, or raise `--max-old-space-size`. `moldau tenant describe` shows the groups of a tenant.",
+      "Delete unused groups, set a lower `offsets.retention.minutes`, add coordinators, or raise `--max-old-space-size`. `moldau tenant describe` shows the groups of a tenant.",
   },
   "idle-groups-omitted": {
     checks: ["consumers"],

@@ -54,6 +54,7 @@ export class ClusterTopics implements ClusterView {
     private readonly image: () => MetadataImage,
     matcher: Matcher,
     private readonly access: Access,
+    readonly isCrowded: (groupId: string) => boolean,
   ) {
     this.version = Math.max(image().offset, 0);
     this.expressions = new TopicExpressions(matcher, {

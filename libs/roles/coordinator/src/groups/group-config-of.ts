@@ -21,6 +21,7 @@ export function groupConfigOf(config: Config): GroupConfig {
     groupStreamsMaxSize: config.number("group.streams.max.size"),
     offsetMetadataMaxBytes: config.number("offset.metadata.max.bytes"),
     offsetsRetentionMs: config.number("offsets.retention.minutes") * 60_000,
+    keepsRetainedOffsets: !config.isSet("offsets.retention.minutes"),
     offsetsRetentionCheckIntervalMs: config.number("offsets.retention.check.interval.ms"),
   };
 }

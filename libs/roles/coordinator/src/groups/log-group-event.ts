@@ -8,6 +8,7 @@ const LINES_PER_MINUTE = 100;
 
 /** Logs changes of a group, for example which member caused a rebalance, why, and how long each member took. */
 export function logGroupEvent(logger: Logger, event: GroupEvent): void {
+  if (event.event === "offsets overdue") return;
   const log = rateLimited(logger, LINES_PER_MINUTE);
   const { event: what, groupId, ...facts } = event;
   const group = groupId;
@@ -25,6 +26,9 @@ export function logGroupEvent(logger: Logger, event: GroupEvent): void {
       return;
     }
     case "outdated offset committed":
+      return;
+    case "offsets expired to make room":
+      log.warn({ group, ...facts }, `${what} for new groups, although the group may have unread records`);
       return;
     case "group changed its protocol":
     case "offsets expired":

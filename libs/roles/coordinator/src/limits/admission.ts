@@ -2,6 +2,7 @@
 import { KafkaError } from "@moldau/base";
 import type { HealthFinding } from "@moldau/extensions";
 import { type RoleContext, TenantMeter } from "@moldau/host";
+import { hasRole, isActive } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
 import { rateLimited } from "@moldau/telemetry";
 import { tenantOwning, tenantsOf } from "@moldau/tenants";
@@ -19,6 +20,10 @@ const HEAP_KEY = "moldau.coordinator.heap.percent.max";
  * which leaves the rest to the other tenants.
  */
 const LARGEST_OWNER_SHARE = 0.8;
+/** Offsets that are past their retention give way from this share of the maximum, well before anything is rejected. */
+const CROWDED_SHARE = 0.6;
+/** The same for a tenant's limit on its groups. */
+const CROWDED_TENANT_SHARE = 0.8;
 /** This many offsets need about as much memory as an ordinary group. */
 const OFFSETS_PER_OBJECT = 30;
 const REJECTION_KEPT_MS = 60_000;
@@ -35,6 +40,8 @@ export class Admission {
   readonly #offsets: OffsetCounts;
   readonly #heapByOffsets: HeapEstimate;
   #lackedMemoryMs = -Infinity;
+  /** The share of the maximum that leaves room for a failover, and the nodes for which it was computed. */
+  #failover: { brokers: object; share: number } | undefined;
 
   constructor(
     private readonly context: RoleContext<"coordinator">,
@@ -70,10 +77,37 @@ export class Admission {
     return undefined;
   }
 
+  /** Whether new groups will soon be rejected, for lack of memory or by the limit of this group's tenant. */
+  isCrowded(groupId: string): boolean {
+    const tenant = tenantOwning(this.context.observer.image, groupId);
+    const groupsMax = tenant?.limits.groups ?? Infinity;
+    if (tenant && this.#meters.groups.usedBy(tenant.name) >= groupsMax * CROWDED_TENANT_SHARE) return true;
+    return this.#heapPercent >= this.#percentMax * CROWDED_SHARE;
+  }
+
   stop(): void {
     for (const kind of KINDS) this.#meters[kind].stop();
     this.#heap.stop();
     this.#heapByOffsets.stop();
+  }
+
+  get #heapPercent(): number {
+    return Math.max(this.#heap.percent, this.#heapByOffsets.percent);
+  }
+
+  /**
+   * The configured maximum must hold after a coordinator has failed and the others have loaded its shards. While one is already
+   * down, the others have those shards, and may use the room that they have kept for them.
+   */
+  get #percentMax(): number {
+    const { config, observer } = this.context;
+    const { brokers } = observer.image;
+    if (this.#failover?.brokers !== brokers) {
+      const all = [...brokers.values()].filter((node) => hasRole(node, "coordinator"));
+      const share = all.length < 2 ? 1 : Math.min(1, (all.length - 1) / all.filter(isActive).length);
+      this.#failover = { brokers, share };
+    }
+    return config.number(HEAP_KEY) * this.#failover.share;
   }
 
   #total(): number {
@@ -81,8 +115,8 @@ export class Admission {
   }
 
   #memoryProblem(id: string, { percent }: HeapEstimate, hasLargestOwner: () => boolean): string | undefined {
-    const { config, clock, observer, telemetry } = this.context;
-    const max = config.number(HEAP_KEY);
+    const { clock, observer, telemetry } = this.context;
+    const max = this.#percentMax;
     if (percent < max * LARGEST_OWNER_SHARE) return undefined;
     if (percent < max && (tenantsOf(observer.image).size === 0 || !hasLargestOwner())) return undefined;
     this.#lackedMemoryMs = clock.monotonicMs();
@@ -106,11 +140,10 @@ export class Admission {
   }
 
   #findings(): HealthFinding[] {
-    const { clock, config, nodeId } = this.context;
+    const { clock, nodeId } = this.context;
     const isRecent = clock.monotonicMs() - this.#lackedMemoryMs < REJECTION_KEPT_MS;
     if (!isRecent) return [];
-    const heapPercent = Math.max(this.#heap.percent, this.#heapByOffsets.percent);
-    if (heapPercent < config.number(HEAP_KEY) * LARGEST_OWNER_SHARE) return [];
+    if (this.#heapPercent < this.#percentMax * LARGEST_OWNER_SHARE) return [];
     return [finding("coordinator-memory-full", { subject: String(nodeId), nodeId, count: this.#total() })];
   }
 }

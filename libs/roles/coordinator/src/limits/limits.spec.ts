@@ -120,6 +120,48 @@ it("rejects the largest owner first when the heap fills, and follows the groups 
   expect(admitted()).toHaveLength(3);
 });
 
+it.each([
+  { active: 1, down: 0, percentMax: 60 },
+  { active: 2, down: 0, percentMax: 30 },
+  { active: 1, down: 1, percentMax: 60 },
+  { active: 3, down: 0, percentMax: 40 },
+  { active: 2, down: 1, percentMax: 60 },
+  { active: 5, down: 0, percentMax: 48 },
+])("leaves room for a failover: %j", ({ active, down, percentMax }) => {
+  const nodes = Array.from({ length: active + down + 1 }, (_, nodeId) => [
+    record("RegisterBrokerRecord", {
+      brokerId: nodeId,
+      incarnationId: "",
+      brokerEpoch: nodeId,
+      endPoints: [],
+      rack: null,
+      fenced: nodeId > active,
+      inControlledShutdown: false,
+      logDirs: [],
+    }),
+    record("NodeRolesRecord", { nodeId, roles: [nodeId === 0 ? "broker" : "coordinator"] }),
+  ]);
+  using subject = admissionOf(node(nodes.flat()).context, ids("g", 2000));
+  const { heap, admission } = subject;
+  const at = (percent: number) => {
+    subject.admitted("new");
+    heap.bytes = percent;
+    heap.collect();
+    return { isAdmitted: subject.admitted("new").length === 1, isCrowded: admission.isCrowded("g0") };
+  };
+  expect([percentMax / 2, percentMax - 1, percentMax + 1].map(at)).toEqual([
+    { isAdmitted: true, isCrowded: false },
+    { isAdmitted: true, isCrowded: true },
+    { isAdmitted: false, isCrowded: true },
+  ]);
+});
+
+it("counts a tenant as crowded shortly before the limit of its groups", () => {
+  const { context } = node([tenant("shop", { groups: 10 }), tenant("bank", { groups: 10 })]);
+  using subject = admissionOf(context, [...ids("shop.", 8), ...ids("bank.", 7)]);
+  expect(["shop.0", "bank.0", "other"].filter((id) => subject.admission.isCrowded(id))).toEqual(["shop.0"]);
+});
+
 it("rejects the further offsets of a few groups when they fill the heap", () => {
   using subject = admissionOf(node([tenant("shop"), tenant("bank")]).context, ["shop.a", "bank.a"]);
   const { heap, admission } = subject;

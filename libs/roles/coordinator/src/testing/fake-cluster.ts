@@ -53,6 +53,8 @@ export class FakeCluster {
   readonly telemetry: Telemetry = createTestTelemetry();
   /** End offsets by `topicId:partition`, and the requests for them. */
   readonly ends = new Map<string, number>();
+  /** The log start offsets. Without one, a log starts at its end. */
+  readonly starts = new Map<string, number>();
   readonly offsetsAsked: OffsetsRequest[] = [];
   /** The answer of the transaction coordinator to `verifyTransaction`. */
   verify: (request: VerifyTransactionRequest) => number | Promise<number> = () => 0;
@@ -136,12 +138,15 @@ export class FakeCluster {
         const listOffsets: BrokerService["listOffsets"] = (request) => {
           this.offsetsAsked.push(request);
           return Promise.resolve({
-            partitions: request.partitions.map(({ topicId, partition }) => ({
+            partitions: request.partitions.map(({ topicId, partition, timestamp }) => ({
               topicId,
               partition,
               errorCode: 0,
               timestamp: -1,
-              offset: this.ends.get(`${topicId}:${partition}`) ?? -1,
+              offset:
+                (timestamp === -2 ? this.starts.get(`${topicId}:${partition}`) : undefined) ??
+                this.ends.get(`${topicId}:${partition}`) ??
+                -1,
               leaderEpoch: 0,
             })),
           });

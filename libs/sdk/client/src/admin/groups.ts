@@ -226,7 +226,8 @@ export function fetchCommitted(
     check(`offsets of group ${groupId}`, group.errorCode);
     const committed: CommittedOffset[] = [];
     for (const { name, partitions } of group.topics) {
-      for (const { partitionIndex, committedOffset, committedLeaderEpoch, metadata, errorCode } of partitions) {
+      for (const each of partitions) {
+        const { partitionIndex, committedOffset, committedLeaderEpoch, metadata, errorCode } = each;
         const at = { topic: name, partition: partitionIndex };
         check(`offset of group ${groupId} for ${partitionName(at)}`, errorCode);
         committed.push({
@@ -234,6 +235,10 @@ export function fetchCommitted(
           offset: nearestSafeInteger(committedOffset),
           leaderEpoch: committedLeaderEpoch,
           metadata: metadata ?? "",
+          ...("movedFromOffset" in each &&
+            each.movedFromOffset >= 0 && {
+              movedFrom: { offset: each.movedFromOffset, leaderEpoch: each.movedFromLeaderEpoch },
+            }),
         });
       }
     }

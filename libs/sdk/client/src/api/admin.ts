@@ -146,6 +146,8 @@ export interface CommittedOffset {
   offset: number;
   leaderEpoch: number;
   metadata: string;
+  /** What the group had committed, if the cluster has moved the offset back because the partition lost records. */
+  movedFrom?: { offset: number; leaderEpoch: number };
 }
 
 /** A node of any role. */

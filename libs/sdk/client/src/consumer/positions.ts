@@ -87,8 +87,10 @@ async function findCommitted(
       if (partition.from >= 0) seek(partition, partition.from);
       else partition.start = "reset";
     } else {
-      seek(partition, at.offset, at.leaderEpoch);
-      partition.committed = at.offset;
+      // The validation of the former position leads to the same offset, and tells the program which records were lost.
+      const { offset, leaderEpoch } = at.movedFrom ?? at;
+      seek(partition, offset, leaderEpoch);
+      partition.committed = offset;
     }
   }
 }

@@ -36,7 +36,9 @@ export class OffsetLookup {
     const committed = (requireStable: boolean) =>
       batched(async (partitions) => {
         const offsets = await admin.committedOffsets(groupId, { requireStable, partitions });
-        const byName = new Map(offsets.filter(({ offset }) => offset >= 0).map((at) => [nameOf(at), at]));
+        // A task validates its position itself, and has to learn that it has processed records that are lost.
+        const positions = offsets.filter(({ offset }) => offset >= 0).map((at) => ({ ...at, ...at.movedFrom }));
+        const byName = new Map(positions.map((at) => [nameOf(at), at]));
         return (name) => byName.get(name);
       });
     this.truncation = batched(async (positions: EpochPosition[]) => {

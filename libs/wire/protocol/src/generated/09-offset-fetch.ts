@@ -353,6 +353,8 @@ export interface OffsetFetchResponsePartitions {
   committedLeaderEpoch: number;
   metadata: string | null;
   errorCode: number;
+  movedFromOffset: number;
+  movedFromLeaderEpoch: number;
   unknownTags?: TaggedField[];
 }
 
@@ -612,7 +614,7 @@ function readOffsetFetchResponseTopics(reader: Reader, version: number): OffsetF
   const topicId: Uuid = version >= 10 ? reader.uuid() : ZERO_UUID;
   let partitions: OffsetFetchResponsePartitions[] = [];
   if (version >= 8) {
-    const partitionsLength = flexible ? reader.compactArrayLength(1, 128) : reader.arrayLength(1, 128);
+    const partitionsLength = flexible ? reader.compactArrayLength(1, 160) : reader.arrayLength(1, 160);
     if (partitionsLength < 0) throw reader.nullError("partitions");
     {
       const list: OffsetFetchResponsePartitions[] = [];
@@ -670,9 +672,27 @@ function readOffsetFetchResponsePartitions(reader: Reader, version: number): Off
   const committedLeaderEpoch: number = version >= 8 ? reader.int32() : -1;
   const metadata: string | null = version >= 8 ? (version >= 8 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
   const errorCode: number = version >= 8 ? reader.int16() : 0;
+  let movedFromOffset: number = -1;
+  let movedFromLeaderEpoch: number = -1;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
-    unknownTags = reader.unknownTags();
+    const tagCount = reader.uvarint();
+    if (tagCount > 0) reader.checkTags(tagCount);
+    let tag = -1;
+    for (let i = 0; i < tagCount; i++) {
+      tag = reader.tag(tag);
+      if (tag === 10000 && version >= 8) {
+        const tagEnd = reader.beginTag();
+        movedFromOffset = reader.int64();
+        reader.endTag(tagEnd, "movedFromOffset");
+      }
+      else if (tag === 10001 && version >= 8) {
+        const tagEnd = reader.beginTag();
+        movedFromLeaderEpoch = reader.int32();
+        reader.endTag(tagEnd, "movedFromLeaderEpoch");
+      }
+      else (unknownTags ??= []).push(reader.unknownTag(tag));
+    }
   }
   const message: OffsetFetchResponsePartitions = {
     partitionIndex,
@@ -680,6 +700,8 @@ function readOffsetFetchResponsePartitions(reader: Reader, version: number): Off
     committedLeaderEpoch,
     metadata,
     errorCode,
+    movedFromOffset,
+    movedFromLeaderEpoch,
   };
   if (unknownTags !== null) message.unknownTags = unknownTags;
   return message;
@@ -713,8 +735,30 @@ function writeOffsetFetchResponsePartitions(writer: Writer, message: Draft<Offse
     writer.int16(errorCode ?? 0);
   }
   if (!(version >= 8) && errorCode !== undefined && errorCode !== 0) throw notInVersion("OffsetFetchResponsePartitions.errorCode", version);
+  const movedFromOffset = message.movedFromOffset;
+  const movedFromLeaderEpoch = message.movedFromLeaderEpoch;
   if (flexible) {
-    writer.unknownTags(message.unknownTags);
+    const kept = message.unknownTags;
+    let tagCount = kept === undefined ? 0 : kept.length;
+    const hasMovedFromOffset = version >= 8 && movedFromOffset !== undefined && movedFromOffset !== -1;
+    if (hasMovedFromOffset) tagCount++;
+    const hasMovedFromLeaderEpoch = version >= 8 && movedFromLeaderEpoch !== undefined && movedFromLeaderEpoch !== -1;
+    if (hasMovedFromLeaderEpoch) tagCount++;
+    writer.uvarint(tagCount);
+    let keptAt = 0;
+    if (hasMovedFromOffset) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10000);
+      const mark = writer.beginTag(10000);
+      writer.int64(movedFromOffset ?? -1);
+      writer.endTag(mark);
+    }
+    if (hasMovedFromLeaderEpoch) {
+      if (kept !== undefined) keptAt = writer.unknownTagsBelow(kept, keptAt, 10001);
+      const mark = writer.beginTag(10001);
+      writer.int32(movedFromLeaderEpoch ?? -1);
+      writer.endTag(mark);
+    }
+    if (kept !== undefined) writer.unknownTagsBelow(kept, keptAt, Infinity);
   }
   else if (message.unknownTags !== undefined && message.unknownTags.length > 0) throw notInVersion("OffsetFetchResponsePartitions.unknownTags", version);
 }
