@@ -8,7 +8,9 @@ export async function findTruncations(
   cluster: Cluster,
   positions: Parameters<Admin["findTruncations"]>[0],
 ): ReturnType<Admin["findTruncations"]> {
-  const known = positions.filter(({ offset, leaderEpoch }) => offset > 0 && leaderEpoch >= 0);
+  const known = positions
+    .map((at) => ({ ...at, ...at.movedFrom }))
+    .filter(({ offset, leaderEpoch }) => offset > 0 && leaderEpoch >= 0);
   const ends = await atLeaders(cluster, known, {
     what: "leader epochs of",
     failed: { leaderEpoch: -1, endOffset: -1 },

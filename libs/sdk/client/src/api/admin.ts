@@ -279,7 +279,7 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
    * partition once. A position whose leader epoch is -1 cannot be checked.
    */
   findTruncations(
-    positions: readonly (TopicPartitionName & { offset: number; leaderEpoch: number })[],
+    positions: readonly (TopicPartitionName & Pick<CommittedOffset, "offset" | "leaderEpoch" | "movedFrom">)[],
   ): Promise<LogTruncation[]>;
   /** Deletes all records below `beforeOffset` (-1: the high watermark) by moving the log start offset (KIP-204). */
   deleteRecords(

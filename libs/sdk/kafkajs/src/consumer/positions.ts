@@ -34,7 +34,9 @@ export async function findPositions(
   partitions: readonly TopicPartition[],
 ): Promise<Map<string, Position>> {
   if (partitions.length === 0) return new Map();
-  const committed = await admin.committedOffsets(context.config.groupId, { partitions, requireStable: true });
+  const stored = await admin.committedOffsets(context.config.groupId, { partitions, requireStable: true });
+  // The validation of a former position leads to the same offset, and logs which records were lost.
+  const committed = stored.map((at) => ({ ...at, ...at.movedFrom }));
   // `EARLIEST` and `LATEST` stand in for a missing offset until the second loop looks them up. `context.starts` remembers the
   // result for as long as the partition has no committed offset.
   const positions = new Map(committed.map((at) => [nameOf(at), at.offset]));
