@@ -26,17 +26,15 @@ const windowed = (app: string, windows: Parameters<typeof TimeWindows.of>[0]) =>
       .count({ name: "counts" }),
   );
 
-test("a misspelled option, a late record and a wrong clock", async () => {
+test("a late record and a wrong clock", async () => {
   await fixture.createTopics(1, "timed.in");
-  const misspelled = { sizeMs: 100, graceMs: 0, advancems: 100 };
+  const strict = { sizeMs: 100, graceMs: 0 };
   const corrected = windowed("timed", { sizeMs: 100, graceMs: 10_000 });
-  await run("timed", windowed("timed", misspelled), {}, [5_000, 1_000]);
-  await remedied("UNKNOWN_OPTION", warnings, () =>
-    remedied("LATE_RECORD", warnings, async () => {
-      await remedied("late-records", incidentsOf("timed"), () => fixture.reset("timed", "timed.in"));
-      await run("timed", corrected, {}, [9_000, 6_000]);
-    }),
-  );
+  await run("timed", windowed("timed", strict), {}, [5_000, 1_000]);
+  await remedied("LATE_RECORD", warnings, async () => {
+    await remedied("late-records", incidentsOf("timed"), () => fixture.reset("timed", "timed.in"));
+    await run("timed", corrected, {}, [9_000, 6_000]);
+  });
   await run("timed", corrected, {}, [2 * Date.now()]);
   await remedied("FUTURE_TIMESTAMP", warnings, () => run("timed", corrected));
 });

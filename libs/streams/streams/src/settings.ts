@@ -1,7 +1,7 @@
 // Validates options, which may come from plain JavaScript, and fills in the defaults.
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { removedVariableProblem, topicNameProblem } from "@moldau/base";
+import { removedVariableProblem, topicNameProblem, unknownOptionProblem } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
 import type {
   CutSource,
@@ -225,9 +225,11 @@ function withDefaults(
 /** Returns a plain copy. Inherited properties and getters count like own properties, and undefined counts as absent. */
 function read<O extends object>(given: O, rules: Readonly<Record<string, Rule>>): O {
   if (typeof given !== "object" || given === null) throw invalid("The options must be an object");
-  for (const option of Object.keys(given)) {
-    if (!Object.hasOwn(rules, option)) throw invalid(`${option} is not an option; ${adviceFor(option, rules)}`);
-  }
+  const remedies = Object.entries(javaNames).flatMap(([java, own]) =>
+    own in rules ? [[java, `use ${own}`] as const] : [],
+  );
+  const problem = unknownOptionProblem(given, { names: Object.keys(rules), remedies: Object.fromEntries(remedies) });
+  if (problem !== undefined) throw invalid(problem);
   const options: Record<string, unknown> = {};
   for (const [option, rule] of Object.entries(rules)) {
     const value = (given as Record<string, unknown>)[option];
@@ -238,13 +240,6 @@ function read<O extends object>(given: O, rules: Readonly<Record<string, Rule>>)
   return options as O;
 }
 
-function adviceFor(option: string, rules: Readonly<Record<string, Rule>>): string {
-  const letters = option.replace(/[._-]/g, "").toLowerCase();
-  const known = Object.keys(rules);
-  const meant = known.find((each) => each.toLowerCase() === letters || each === javaNames[letters]);
-  return meant === undefined ? `the options are ${known.join(", ")}` : `use ${meant}`;
-}
-
 function check(option: string, value: unknown, rule: Rule): void {
   if (rule.accepts(value)) return;
   const shown = typeof value === "string" ? JSON.stringify(value.slice(0, 80)) : String(value).slice(0, 80);
@@ -252,5 +247,5 @@ function check(option: string, value: unknown, rule: Rule): void {
 }
 
 function invalid(message: string): StreamsRuntimeError {
-  return new StreamsRuntimeError("INVALID_OPTION", `${message}.`);
+  return new StreamsRuntimeError("INVALID_OPTION", message.endsWith("?") ? message : `${message}.`);
 }

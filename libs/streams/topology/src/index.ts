@@ -1,6 +1,6 @@
 export { toBytes } from "./bytes/text";
 export { deadLetterRecord, failureOfLate } from "./dead-letter";
-export { unknownOptions } from "./unknown-options";
+export { rejectUnknownOptions } from "./unknown-options";
 export type * from "./dsl/api";
 export type * from "./dsl/options";
 export {

@@ -51,10 +51,6 @@ export const STREAMS_WARNINGS = {
     remedy:
       "Grant the application its transactional ids, or give the cluster enough brokers for a transaction coordinator.",
   },
-  UNKNOWN_OPTION: {
-    cause: "An option of a step, window or store has no effect.",
-    remedy: "Correct or remove the option.",
-  },
   LATE_RECORD: {
     incident: "late-records",
     cause: "A record has come after its grace period.",

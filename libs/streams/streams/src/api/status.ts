@@ -27,7 +27,6 @@ export interface StreamsWarning {
     | "VERSION"
     | "BLOCKED"
     | "NO_TRANSACTIONS"
-    | "UNKNOWN_OPTION"
     | "LATE_RECORD"
     | "UNMERGED_INPUT"
     | "FUTURE_TIMESTAMP"

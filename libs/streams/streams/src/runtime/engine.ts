@@ -122,7 +122,6 @@ export class Engine {
     this.topologies.set(topology.plan.applicationId, topology);
     this.dispatch(topology, "add");
     topology.setState("REBALANCING");
-    for (const message of topology.plan.unknownOptions) topology.warn("UNKNOWN_OPTION", message);
   }
 
   /** Commits the topology's work, unless it has failed, and releases its tasks and its state directory. Never rejects. */

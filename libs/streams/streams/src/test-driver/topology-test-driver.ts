@@ -16,7 +16,7 @@ import {
   toBytes,
   type Topology,
   type TopologyPlan,
-  unknownOptions,
+  rejectUnknownOptions,
   type VersionedStore,
   type WindowStore,
 } from "@moldau/topology";
@@ -112,12 +112,7 @@ export class TopologyTestDriver {
       if (preparations.length > 0)
         throw new Error("The topology has serdes to prepare. Use await TopologyTestDriver.create(…).");
     }
-    for (const message of [
-      ...unknownOptions("TopologyTestDriver", options, OPTION_NAMES),
-      ...this.plan.unknownOptions,
-    ]) {
-      process.emitWarning(message, { type: "StreamsWarning", code: "UNKNOWN_OPTION" });
-    }
+    rejectUnknownOptions("TopologyTestDriver", options, OPTION_NAMES);
     const { streamTime = "java", closeWindowsAfterIdleMs } = options;
     const usesWatermarks = streamTime === "watermarks";
     if (!usesWatermarks && streamTime !== "java")

@@ -2,7 +2,6 @@
 import { TopologyError } from "../errors";
 import type { Aggregator } from "../operators/aggregate";
 import { Serdes } from "../serdes/serdes";
-import { unknownOptionsOf } from "../unknown-options";
 import {
   aggregateStreams,
   aggregateTable,
@@ -76,8 +75,7 @@ export class GroupedStream {
   }
 
   windowedBy(windows: Windowing["windows"], options?: EmitOptions) {
-    checkOptions(this.grouping.flow.graph, "windowedBy", "emit", options);
-    this.grouping.flow.graph.report(unknownOptionsOf(windows));
+    checkOptions("windowedBy", "emit", options);
     return new GroupedStream(this.grouping, this.tableOf, windowingOf(windows, options));
   }
 
@@ -90,7 +88,7 @@ export class GroupedStream {
     parts: Omit<StreamAggregation, "inputs" | "windowing">,
     store: AnyMaterialized,
   ) {
-    checkOptions(this.grouping.flow.graph, "an aggregation", "materialized", store);
+    checkOptions("an aggregation", "materialized", store);
     const inputs = [{ grouping: this.grouping, aggregator }];
     return this.tableOf(aggregateStreams({ inputs, windowing: this.windowing, ...parts }, store));
   }
@@ -108,14 +106,13 @@ class CogroupedStream {
   }
 
   windowedBy(windows: Windowing["windows"]) {
-    this.inputs[0]!.grouping.flow.graph.report(unknownOptionsOf(windows));
     return new CogroupedStream(this.inputs, this.tableOf, windowingOf(windows));
   }
 
   aggregate(initializer: () => unknown, ...rest: MergerAndStore) {
     const { inputs, windowing } = this;
     const { merger, store } = mergerAndStore(windowing, rest);
-    checkOptions(inputs[0]!.grouping.flow.graph, "an aggregation", "materialized", store);
+    checkOptions("an aggregation", "materialized", store);
     const kind = "COGROUPKSTREAM-AGGREGATE";
     return this.tableOf(aggregateStreams({ kind, inputs, initializer, merger, windowing, value: undefined }, store));
   }
@@ -142,7 +139,7 @@ export class GroupedTable {
   }
 
   private build(aggregation: TableAggregation, store: AnyMaterialized) {
-    checkOptions(this.grouping.flow.graph, "an aggregation", "materialized", store);
+    checkOptions("an aggregation", "materialized", store);
     return this.tableOf(aggregateTable(this.grouping, aggregation, store));
   }
 }

@@ -1,6 +1,5 @@
-import type { Graph } from "../graph/graph";
 import type { AsyncOptions } from "../operators/async";
-import { type OptionNames, unknownOptions, unknownOptionsOf } from "../unknown-options";
+import { type OptionNames, rejectUnknownOptions } from "../unknown-options";
 import type * as O from "./options";
 
 const named = { name: 1 } as const;
@@ -52,10 +51,8 @@ const names: { [Kind in keyof Kinds]: OptionNames<Kinds[Kind]> } = {
   process: { ...grouped, stores: 1 },
 };
 
-/** Notes the unknown options of a call, and those of its store and its window. */
-export function checkOptions(graph: Graph, call: string, kind: keyof Kinds, options: unknown): void {
-  const { store, window } = (options ?? {}) as { store?: unknown; window?: object };
-  graph.report(unknownOptions(call, options, names[kind]));
-  graph.report(unknownOptions(`the store of ${call}`, store, materialized));
-  if (window) graph.report(unknownOptionsOf(window));
+/** Rejects the unknown options of a call, and those of its store. */
+export function checkOptions(call: string, kind: keyof Kinds, options: unknown): void {
+  rejectUnknownOptions(call, options, names[kind]);
+  rejectUnknownOptions(`the store of ${call}`, (options as { store?: unknown } | undefined)?.store, materialized);
 }

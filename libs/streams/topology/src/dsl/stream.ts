@@ -116,7 +116,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   merge({ flow: other }: Stream, options: Named = {}) {
-    checkOptions(this.flow.graph, "merge", "named", options);
+    checkOptions("merge", "named", options);
     const { graph, node, key, value, topics, needsRepartition } = this.flow;
     const name = graph.name("KSTREAM-MERGE", options.name);
     return new Stream({
@@ -148,12 +148,12 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   repartition(options: Repartitioned<unknown, unknown>) {
-    checkOptions(this.flow.graph, "repartition", "repartitioned", options);
+    checkOptions("repartition", "repartitioned", options);
     return new Stream(repartition(this.flow, checkedName(options?.name, "The step repartition"), options));
   }
 
   to(destination: string | TopicNameExtractor<unknown, unknown>, options: Produced<unknown, unknown> = {}): void {
-    checkOptions(this.flow.graph, "to", "produced", options);
+    checkOptions("to", "produced", options);
     const { graph, node } = this.flow;
     const name = graph.name("KSTREAM-SINK", options.name);
     const topic = typeof destination === "function" ? destination : { name: destination, isInternal: false };
@@ -166,7 +166,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   toTable(options: ToTableOptions<unknown, unknown> = {}) {
-    checkOptions(this.flow.graph, "toTable", "toTable", options);
+    checkOptions("toTable", "toTable", options);
     const { flow } = this;
     const name = flow.graph.name("KSTREAM-TOTABLE", options.stepName);
     if (options.name === undefined) flow.graph.name("KSTREAM-TOTABLE-STATE-STORE");
@@ -178,7 +178,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   groupByKey(options: Grouped<unknown, unknown> = {}) {
-    checkOptions(this.flow.graph, "a grouping", "grouped", options);
+    checkOptions("a grouping", "grouped", options);
     const { name, key = this.flow.key, value = this.flow.value } = options;
     return new GroupedStream(new Grouping({ ...this.flow, key, value }, name), tableOf);
   }
@@ -200,20 +200,20 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   }
 
   process(supplier: AnySupplier, options: ProcessOptions<unknown, unknown> = {}) {
-    checkOptions(this.flow.graph, "process", "process", options);
+    checkOptions("process", "process", options);
     const node = this.processor("KSTREAM-PROCESSOR", supplier, options, false);
     return new Stream({ ...this.flow, node, key: options.key, value: options.value, needsRepartition: true });
   }
 
   processValues(supplier: AnySupplier, options: ProcessOptions<unknown, unknown> = {}) {
-    checkOptions(this.flow.graph, "processValues", "process", options);
+    checkOptions("processValues", "process", options);
     const node = this.processor("KSTREAM-PROCESSVALUES", supplier, options, true);
     return new Stream({ ...this.flow, node, value: options.value });
   }
 
   private step(kind: string, operator: Operator, effect: Partial<Flow>, options: Named = {}, isAsync = false): Stream {
     const name = this.flow.graph.name(`KSTREAM-${kind}`, options.name);
-    checkOptions(this.flow.graph, `step ${name}`, isAsync ? "async" : "named", options);
+    checkOptions(`step ${name}`, isAsync ? "async" : "named", options);
     return new Stream({ ...this.flow, ...effect, node: addStep(this.flow, name, operator, { isAsync }) });
   }
 
@@ -235,7 +235,7 @@ export class Stream implements Record<keyof KStream<unknown, unknown> & string, 
   private joinAs(type: JoinType, other: unknown, [first, second, third]: unknown[]): Flow {
     const isLeft = type === "left";
     const kind = joinOptionsFor(other);
-    checkOptions(this.flow.graph, "a join", kind, kind === "named" ? third : second);
+    checkOptions("a join", kind, kind === "named" ? third : second);
     if (other instanceof Stream) {
       return joinStreams(
         this.flow,

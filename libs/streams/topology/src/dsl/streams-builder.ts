@@ -16,7 +16,7 @@ export class StreamsBuilder {
 
   /** The records of one or more topics. A topology can read a topic only once. */
   stream<K = Bytes, V = Bytes>(topics: string | readonly string[], options: Consumed<K, V> = {}): KStream<K, V> {
-    checkOptions(graphOf(this.topology), "stream", "consumed", options);
+    checkOptions("stream", "consumed", options);
     const graph = graphOf(this.topology);
     const name = graph.name("KSTREAM-SOURCE", options.name);
     return new Stream(addSource(graph, name, topics, options as Consumed<unknown, unknown>)) as unknown as KStream<
@@ -27,7 +27,7 @@ export class StreamsBuilder {
 
   /** The latest value of each key of a topic. A null value deletes its key, and records without a key are dropped. */
   table<K = Bytes, V = Bytes>(topic: string, options: TableOptions<K, V> = {}): KTable<Present<K>, V | null> {
-    checkOptions(graphOf(this.topology), "table", "table", options);
+    checkOptions("table", "table", options);
     const graph = graphOf(this.topology);
     const { name, stepName } = options;
     // Java generates a name for the store even if the table has none.
@@ -46,7 +46,7 @@ export class StreamsBuilder {
     topic: string,
     options: Pick<TableOptions<K, V>, "key" | "value" | "storage" | "stepName"> & { readonly name: string },
   ): GlobalKTable<Present<K>, Present<V>> {
-    checkOptions(graphOf(this.topology), "globalTable", "globalTable", options);
+    checkOptions("globalTable", "globalTable", options);
     const graph = graphOf(this.topology);
     const name = checkedName(options?.name, `The global table of topic ${topic}`);
     const { storage, stepName } = options;

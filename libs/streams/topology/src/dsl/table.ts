@@ -28,34 +28,34 @@ export class Table implements Record<keyof KTable<unknown, unknown> & string, un
   }
 
   filter(predicate: KeyValueFunction, options: AnyDerived = {}) {
-    checkOptions(this.flow.graph, "filter", "derived", options);
+    checkOptions("filter", "derived", options);
     return this.next(filterTable(this.flow, predicate, true, options));
   }
 
   filterNot(predicate: KeyValueFunction, options: AnyDerived = {}) {
-    checkOptions(this.flow.graph, "filterNot", "derived", options);
+    checkOptions("filterNot", "derived", options);
     return this.next(filterTable(this.flow, predicate, false, options));
   }
 
   mapValues(mapper: ValueFunction, options: AnyDerived = {}) {
-    checkOptions(this.flow.graph, "mapValues", "derived", options);
+    checkOptions("mapValues", "derived", options);
     return this.next(mapTable(this.flow, mapper, options));
   }
 
   toStream(options: Named = {}) {
-    checkOptions(this.flow.graph, "toStream", "named", options);
+    checkOptions("toStream", "named", options);
     const { graph, key, value, topics } = this.flow;
     const node = addStep(this.flow, graph.name("KTABLE-TOSTREAM", options.name), toStream);
     return this.streamOf({ graph, node, key, value, topics, needsRepartition: false });
   }
 
   suppress(options: UntilWindowCloses | UntilTimeLimit) {
-    checkOptions(this.flow.graph, "suppress", "suppressed", options);
+    checkOptions("suppress", "suppressed", options);
     return this.next(suppressTable(this.flow, options));
   }
 
   groupBy(selector: KeyValueFunction<Pair>, options: Grouped<unknown, unknown> = {}) {
-    checkOptions(this.flow.graph, "groupBy", "grouped", options);
+    checkOptions("groupBy", "grouped", options);
     const { name, key, value } = options;
     const { graph, topics, isVersioned } = this.flow;
     this.flow.sendOldValues(true);
@@ -78,7 +78,7 @@ export class Table implements Record<keyof KTable<unknown, unknown> & string, un
 
   private joinAs(type: JoinType, other: Table, [first, second, options]: JoinArguments): Table {
     if (!(other instanceof Table)) throw new TopologyError("A table can only be joined with another table.");
-    checkOptions(this.flow.graph, "a join", options ? "foreignKeyJoined" : "derived", options ?? second);
+    checkOptions("a join", options ? "foreignKeyJoined" : "derived", options ?? second);
     if (typeof second !== "function") return this.next(joinTables(this.flow, other.flow, type, first, second ?? {}));
     const functions = { foreignKeyOf: first as ValueFunction, joiner: second, isLeft: type === "left" };
     return this.next(joinByForeignKey(this.flow, other.flow, functions, options!));

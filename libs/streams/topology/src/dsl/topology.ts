@@ -62,7 +62,7 @@ export class Topology {
     topics: string | readonly string[],
     options: Omit<Consumed<K, V>, "name"> = {},
   ): this {
-    checkOptions(graphOf(this), "addSource", "consumed", options);
+    checkOptions("addSource", "consumed", options);
     addSource(graphOf(this), name, topics, options as Consumed<unknown, unknown>);
     return this;
   }
@@ -85,7 +85,7 @@ export class Topology {
     options: Pick<Produced<K, V>, "partitioner"> & { readonly key?: Serde<K>; readonly value?: Serde<V> },
     ...parents: string[]
   ): this {
-    checkOptions(graphOf(this), "addSink", "produced", options);
+    checkOptions("addSink", "produced", options);
     const { partitioner } = options as Produced<unknown, unknown>;
     const topic =
       typeof destination === "string"

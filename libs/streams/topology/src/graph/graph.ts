@@ -3,7 +3,6 @@ import type { InputRecord, OffsetReset } from "../ports";
 import type { Format, Formats, TopicRef } from "../serdes/codec";
 import type { StoreDefinition } from "../stores/definition";
 import { checkedName } from "../stores/definitions";
-import { unknownOptionsOf } from "../unknown-options";
 import type { Operator } from "./step";
 
 /** An input record with its key and value decoded. */
@@ -98,7 +97,6 @@ export class Graph {
   /** The repartition topics of grouped tables. */
   readonly subtractingTopics: Set<string> = new Set();
   readonly offsetResets: Map<string, OffsetReset> = new Map();
-  readonly unknownOptions: Set<string> = new Set();
   /** False if the topology has steps of its own that check the partitions of joined keys. */
   checksKeyPlacement = true;
   private readonly readers = new Map<string, string>();
@@ -113,10 +111,6 @@ export class Graph {
   /** Java counts the names that it generates but does not use, so later steps have higher numbers. */
   skipNames(count: number): void {
     this.generatedNames += count;
-  }
-
-  report(unknownOptions: readonly string[]): void {
-    for (const message of unknownOptions) this.unknownOptions.add(message);
   }
 
   add(options: NodeOptions): Node {
@@ -155,7 +149,6 @@ export class Graph {
       throw new TopologyError(`Two stores are named ${store.name}. Give each its own name.`);
     }
     this.stores.set(store.name, store);
-    this.report(unknownOptionsOf(store));
   }
 
   addGlobalStore(store: Omit<GlobalStore, "position">): void {

@@ -211,7 +211,6 @@ export function planOf(graph: Graph, applicationId: string, singleTask: boolean)
     copartitionGroups: connectedGroups(groups).filter((topics) => topics.length > 1),
     checksKeyPlacement: graph.checksKeyPlacement,
     offsetResets: graph.offsetResets,
-    unknownOptions: [...graph.unknownOptions],
     prepareSerdes: () => application.prepareSerdes(),
   };
 }

@@ -1,5 +1,5 @@
 import { integerAtLeast, TopologyError } from "../errors";
-import { createdBy } from "../unknown-options";
+import { rejectUnknownOptions } from "../unknown-options";
 
 export interface GracePeriod {
   readonly graceMs: number;
@@ -63,8 +63,8 @@ export const TimeWindows = {
     const sizeMs = integerAtLeast(1, "sizeMs", options.sizeMs);
     const advanceMs = integerAtLeast(1, "advanceMs", options.advanceMs ?? sizeMs);
     if (advanceMs > sizeMs) throw new TopologyError(`advanceMs (${advanceMs}) must not exceed sizeMs (${sizeMs}).`);
-    const windows = { kind: "time", sizeMs, advanceMs, ...graceOf(options) } as const;
-    return createdBy("TimeWindows.of", options, { sizeMs: 1, advanceMs: 1, graceMs: 1 }, windows);
+    rejectUnknownOptions("TimeWindows.of", options, { sizeMs: 1, advanceMs: 1, graceMs: 1 });
+    return { kind: "time", sizeMs, advanceMs, ...graceOf(options) };
   },
 } as const;
 
@@ -72,8 +72,8 @@ export const TimeWindows = {
 export const SlidingWindows = {
   of(options: Grace & { readonly timeDifferenceMs: number }): SlidingWindows {
     const timeDifferenceMs = integerAtLeast(1, "timeDifferenceMs", options.timeDifferenceMs);
-    const windows = { kind: "sliding", timeDifferenceMs, ...graceOf(options) } as const;
-    return createdBy("SlidingWindows.of", options, { timeDifferenceMs: 1, graceMs: 1 }, windows);
+    rejectUnknownOptions("SlidingWindows.of", options, { timeDifferenceMs: 1, graceMs: 1 });
+    return { kind: "sliding", timeDifferenceMs, ...graceOf(options) };
   },
 } as const;
 
@@ -81,8 +81,8 @@ export const SlidingWindows = {
 export const SessionWindows = {
   of(options: Grace & { readonly inactivityGapMs: number }): SessionWindows {
     const inactivityGapMs = integerAtLeast(0, "inactivityGapMs", options.inactivityGapMs);
-    const windows = { kind: "session", inactivityGapMs, ...graceOf(options) } as const;
-    return createdBy("SessionWindows.of", options, { inactivityGapMs: 1, graceMs: 1 }, windows);
+    rejectUnknownOptions("SessionWindows.of", options, { inactivityGapMs: 1, graceMs: 1 });
+    return { kind: "session", inactivityGapMs, ...graceOf(options) };
   },
 } as const;
 
@@ -98,7 +98,7 @@ export const JoinWindows = {
     const { timeDifferenceMs, beforeMs = timeDifferenceMs!, afterMs = timeDifferenceMs! } = options;
     integerAtLeast(0, "The sum of beforeMs and afterMs", beforeMs + afterMs);
     integerAtLeast(-afterMs, "beforeMs", beforeMs);
-    const windows = { kind: "join", beforeMs, afterMs, ...graceOf(options) } as const;
-    return createdBy("JoinWindows.of", options, { timeDifferenceMs: 1, beforeMs: 1, afterMs: 1, graceMs: 1 }, windows);
+    rejectUnknownOptions("JoinWindows.of", options, { timeDifferenceMs: 1, beforeMs: 1, afterMs: 1, graceMs: 1 });
+    return { kind: "join", beforeMs, afterMs, ...graceOf(options) };
   },
 } as const;

@@ -19,8 +19,6 @@ export interface TopologyPlan {
   readonly checksKeyPlacement: boolean;
   /** The reset policies of the sources that have their own, by topic. */
   readonly offsetResets: ReadonlyMap<string, OffsetReset>;
-  /** A message for each option of a step that has no effect. */
-  readonly unknownOptions: readonly string[];
   /** Makes serdes that depend on a schema registry synchronous. The runtime awaits all results before it processes records. */
   prepareSerdes(): readonly PromiseLike<unknown>[];
 }

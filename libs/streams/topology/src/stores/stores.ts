@@ -1,6 +1,6 @@
 import { integerAtLeast } from "../errors";
 import type { Serde } from "../serdes/serde";
-import { createdBy, type OptionNames } from "../unknown-options";
+import { rejectUnknownOptions, type OptionNames } from "../unknown-options";
 import type { KeyValueStore, SessionStore, StoreOptions, VersionedStore, WindowStore } from "./api";
 import type { StoreDefinition } from "./definition";
 import { keyValueStore, sessionStore, versionedStore, windowStore } from "./definitions";
@@ -35,8 +35,8 @@ export function definitionOf(builder: StoreBuilder<unknown>): StoreDefinition {
 /** Creates the stores of processors. */
 export const Stores = {
   keyValue<K, V>(options: StoreBuilderOptions<K, V>): StoreBuilder<KeyValueStore<NonNullable<K>, NonNullable<V>>> {
-    const store = keyValueStore(options);
-    return createdBy("Stores.keyValue", options, NAMES, store);
+    rejectUnknownOptions("Stores.keyValue", options, NAMES);
+    return keyValueStore(options);
   },
 
   /** With `retainDuplicates`, each `put` adds an entry, and the store has no cache. */
@@ -46,26 +46,21 @@ export const Stores = {
     const sizeMs = integerAtLeast(0, "windowSizeMs", options.windowSizeMs);
     const retentionMs = integerAtLeast(sizeMs, "retentionMs", options.retentionMs);
     const retainsDuplicates = options.retainDuplicates === true;
-    const store = windowStore(options, { sizeMs, retentionMs, retainsDuplicates, isIndexed: false });
-    return createdBy(
-      "Stores.window",
-      options,
-      { ...NAMES, windowSizeMs: 1, retentionMs: 1, retainDuplicates: 1 },
-      store,
-    );
+    rejectUnknownOptions("Stores.window", options, { ...NAMES, windowSizeMs: 1, retentionMs: 1, retainDuplicates: 1 });
+    return windowStore(options, { sizeMs, retentionMs, retainsDuplicates, isIndexed: false });
   },
 
   session<K, V>(
     options: StoreBuilderOptions<K, V> & { retentionMs: number },
   ): StoreBuilder<SessionStore<NonNullable<K>, NonNullable<V>>> {
-    const store = sessionStore(options, { retentionMs: options.retentionMs, isIndexed: false });
-    return createdBy("Stores.session", options, { ...NAMES, retentionMs: 1 }, store);
+    rejectUnknownOptions("Stores.session", options, { ...NAMES, retentionMs: 1 });
+    return sessionStore(options, { retentionMs: options.retentionMs, isIndexed: false });
   },
 
   versioned<K, V>(
     options: StoreBuilderOptions<K, V> & { historyRetentionMs: number },
   ): StoreBuilder<VersionedStore<NonNullable<K>, NonNullable<V>>> {
-    const store = versionedStore(options, options.historyRetentionMs);
-    return createdBy("Stores.versioned", options, { ...NAMES, historyRetentionMs: 1 }, store);
+    rejectUnknownOptions("Stores.versioned", options, { ...NAMES, historyRetentionMs: 1 });
+    return versionedStore(options, options.historyRetentionMs);
   },
 } as const;
