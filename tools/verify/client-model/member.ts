@@ -20,7 +20,7 @@ export interface Surroundings {
   /** Ends the member cleanly. */
   readonly signal: AbortSignal;
   onDelivered(delivery: Delivery): void;
-  /** Receives the errors that kafkajs logs, and the commits that fail in `poll`'s loop. */
+  /** Receives the errors that kafkajs logs, and those of `poll` and `commit`. */
   onError(message: string, partition?: number): void;
 }
 
@@ -46,8 +46,13 @@ export async function runMember(surroundings: Surroundings): Promise<void> {
     return;
   }
   while (!signal.aborted) {
-    for (const record of await consumer.poll(1_000)) await handleRecord(record, { signal });
-    await consumer.commit().catch((error: Error) => surroundings.onError(error.message));
+    try {
+      for (const record of await consumer.poll(1_000)) await handleRecord(record, { signal });
+      await consumer.commit();
+    } catch (error) {
+      // Unlike the loops, `poll` leaves an outage to the program.
+      surroundings.onError((error as Error).message);
+    }
   }
 }
 

@@ -46,7 +46,7 @@ export async function runPlan(plan: Plan, libraries: Libraries, log: (line: stri
   try {
     await run.cluster.run(() => run.play(), RUN_MS_MAX);
   } catch (error) {
-    run.model.violation("failure", String(error));
+    run.model.violation("failure", `${String(error)}, after ${Math.round(run.cluster.time.nowMs)} ms`);
   } finally {
     process.emitWarning = emitWarning;
   }

@@ -1,5 +1,5 @@
 import type { PartitionReplica } from "@moldau/partition";
-import { isControl, readControlMarker } from "@moldau/record-batch";
+import { isControl, lastOffset, readControlMarker } from "@moldau/record-batch";
 import { type PartitionLog, StorageError } from "@moldau/segment-store";
 
 /** A partition with the state of its idempotent and transactional producers. */
@@ -34,8 +34,9 @@ export async function loadProducers(hosted: ProducerStateOwner, nowMs: number): 
   hosted.snapshots.noteLoaded(snapshot?.offset ?? (end === 0 ? 0 : -1));
   if (from >= end) return;
   await log.forEachBatch({ from, to: end }, ({ header, bytes }) => {
-    // The snapshot includes this batch already: the log is read from an indexed position before `from`.
-    if (header.baseOffset < from) return;
+    // The log is read from an indexed position before `from`. A batch that contains the log start offset counts, because its
+    // remaining records may belong to an open transaction.
+    if (lastOffset(header) < from) return;
     const marker = isControl(header.attributes) ? readControlMarker(bytes, 0, header) : undefined;
     hosted.snapshots.replayBytes += header.sizeBytes;
     replica.replay(header, marker, nowMs);
