@@ -83,7 +83,7 @@ export const PROXY_KEYS = {
   "consumer.auto.offset.reset": {
     type: "string",
     values: ["earliest", "latest", "none"],
-    defaultText: "Kafka's defaults, but `read_committed`",
+    defaultText: "Kafka's defaults, but `earliest` and `read_committed`",
     documentation: "Defaults for consumer instances, which skip aborted records and wait for open transactions.",
   },
   "consumer.enable.auto.commit": { type: "boolean" },
