@@ -8,7 +8,7 @@ import { Argument, type Command } from "commander";
 import { bytes } from "../terminal/progress";
 
 const MODES: Record<BalancerMode, string> = {
-  off: "moves replicas only to decommission a broker",
+  off: "moves replicas only to decommission a broker or to add missing replicas",
   advise: "proposes moves, and starts them only to decommission a broker or to add missing replicas",
   repair: "replaces lost replicas, spreads replicas over racks and machines, and relieves full disks",
   full: "repairs, and evens out replicas and traffic",

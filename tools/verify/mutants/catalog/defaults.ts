@@ -10,7 +10,7 @@ export const defaultsMutants: readonly Mutant[] = [
     file: "libs/cores/config-keys/src/definitions/moldau-definitions.ts",
     find: 'default: "auto",\n    documentation:\n      "When records are synced',
     replace: 'default: "buffer",\n    documentation:\n      "When records are synced',
-    breaks: ["lost-write"],
+    breaks: ["lost-write", "read-then-truncated"],
     why: "the page cache of one machine does not survive its power failure",
   },
   {
@@ -19,7 +19,7 @@ export const defaultsMutants: readonly Mutant[] = [
     file: "libs/cores/partition/src/leader-steps.ts",
     find: "syncedEnd < writtenEnd && this.isAlone",
     replace: "syncedEnd < writtenEnd && this.isAlone && this.replicationFactor === 1",
-    breaks: ["lost-write"],
+    breaks: ["lost-write", "read-then-truncated"],
     why: "an ISR can shrink to one replica, and several replicas can share a machine",
   },
   {
