@@ -16,7 +16,9 @@ export function textOf(bytes: Uint8Array | null): string | null {
 export async function recordsOf(admin: Admin, topic: string, partition = 0): Promise<IncomingRecord[]> {
   const options = { bytesMax: 1 << 24, isolation: "read_committed" } as const;
   const offsetAt = async (time: "earliest" | "latest") =>
-    (await admin.listOffsets([{ topic, partition }], time, options)).get(`${topic}-${partition}`)!;
+    (await admin.listOffsets([{ topic, partition }], time, { isolation: options.isolation })).get(
+      `${topic}-${partition}`,
+    )!;
   const all: IncomingRecord[] = [];
   for (let [offset, end] = await Promise.all([offsetAt("earliest"), offsetAt("latest")]); offset < end;) {
     const { records, nextOffset } = await admin.readRecords({ topic, partition, offset }, options);
