@@ -13,4 +13,4 @@ export { RecordCache } from "./cache/record-cache";
 export { type FetchContext, type FetchSessionRequest, FetchSessions, type WantedPartition } from "./fetch-sessions";
 export { bytesOf, bytesOfAll, type PartitionRead } from "./partition-read";
 export { ResponseMemory } from "./response-memory";
-export { type FetchLimits, responseNeeds } from "./response-needs";
+export { responseNeeds } from "./response-needs";
