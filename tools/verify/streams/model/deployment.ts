@@ -254,7 +254,8 @@ export class Deployment {
     return written;
   }
 
-  private supervise(): void {
+  /** Ends the run, or replaces the instance, if one has stopped with an error. */
+  supervise(): void {
     for (const instance of [...this.instances]) {
       const failed = instance.process.topologies.find(({ state }) => state === "ERROR");
       if (failed === undefined) continue;

@@ -50,7 +50,9 @@ async function writeLive(app: Deployment, rows: readonly Row[], isUndisturbed: b
   const hasHadTime = ({ timeMs }: Row) => releaseMsOf(timeMs, plan, inputs) < Date.now() - DEADLINE_MS;
   const written = plan.chunks.flat().filter((row) => isUndisturbed && hasHadTime(row));
   const found = await difference(app, written);
-  if (found !== undefined) throw new Verdict("overdue", found);
+  if (found === undefined) return;
+  app.supervise();
+  throw new Verdict("overdue", found);
 }
 
 function checkWarnings({ plan, warnings, mayRepeat }: Deployment): void {

@@ -124,6 +124,24 @@ it("a left join waits for the partner of a record that is out of order", () => {
   expect(results).toEqual(["a+b"]);
 });
 
+it("a wrong clock does not let suppress emit a window whose last update is in the cache", () => {
+  const finals = (rows: Rows) =>
+    rows
+      .groupByKey()
+      .windowedBy(tumbling({ graceMs: 0 }))
+      .reduce(concat, { name: "sums" })
+      .suppress({ name: "final", untilWindowCloses: true })
+      .toStream();
+  const { harness, results, pipe } = start(finals, { futureMsMax: MINUTE_MS });
+  harness.nowMs = START_MS + MINUTE_MS;
+  pipe("k", "a", 1);
+  pipe("wrong", "", DAY_MS);
+  harness.add("in", "other", "c", START_MS + 2);
+  harness.add("in", "k", "b", START_MS + 3);
+  pipe("closes", "", 20);
+  expect(results.toSorted()).toEqual(["a+b", "c"]);
+});
+
 it("an older version of a joined row is not late", () => {
   const { results, late, pipe } = start((rows) => {
     const table = rows.toTable({ name: "versions", historyRetentionMs: DAY_MS });

@@ -84,6 +84,8 @@ class SuppressionBuffer implements Timer {
   process(key: unknown, changed: Change, timestampMs: number, headers: readonly Header[]): void {
     const { recordsMax, bytesMax, emitsWhenFull } = this.options;
     this.put(key, changed, timestampMs, headers);
+    // A cache may be in the middle of a flush, so an earlier timestamp that was ahead must not carry the time up to the watermark.
+    this.time.aheadMs = -1;
     this.advance(timestampMs);
     while (this.slots.size > recordsMax || this.bytes > bytesMax) {
       if (!emitsWhenFull) throw this.fullError();
