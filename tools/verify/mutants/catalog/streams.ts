@@ -35,7 +35,7 @@ export const streamsMutants: readonly Mutant[] = [
   {
     name: "streams-merged-offsets-forgotten",
     arena: "streams",
-    profile: "window regrouped kill",
+    profile: "window regrouped kill bufferBytesMax",
     file: "libs/streams/topology/src/task/stream-task.ts",
     find: "new Map([...marks, ...own])",
     replace: "marks",
@@ -65,7 +65,7 @@ export const streamsMutants: readonly Mutant[] = [
   {
     name: "streams-watermark-passes-clock",
     arena: "streams",
-    profile: "window live future regrouped",
+    profile: "onClose live future regrouped",
     file: "libs/streams/topology/src/task/open-inputs.ts",
     find: "waitMsMax: futureMsMax",
     replace: "waitMsMax: -Infinity",

@@ -12,6 +12,7 @@ const HELP = `Compares the runtime of moldau/streams with a batch computation, u
   npm run verify -- streams-model --upgrade --seeds 50      rolling upgrades from the previous release
   npm run verify -- streams-model --release --seeds 50      the previous release alone, to see which faults the test finds
   npm run verify -- streams-model --seed 17                 one seed with its log
+  npm run verify -- streams-model --seed 17 --at-least-once the same plan with that guarantee
   npm run verify -- streams-model --seed 17 --shrink        the smallest part of it that still fails`;
 
 function summaryOf({ chunks, keys, events, ...rest }: Plan): string {
@@ -82,7 +83,16 @@ async function runMany(from: number, count: number): Promise<boolean> {
 const text = { type: "string" } as const;
 const flag = { type: "boolean" } as const;
 const { values } = parseArgs({
-  options: { from: text, seeds: text, seed: text, shrink: flag, upgrade: flag, release: flag, help: flag },
+  options: {
+    from: text,
+    seeds: text,
+    seed: text,
+    shrink: flag,
+    upgrade: flag,
+    release: flag,
+    "at-least-once": flag,
+    help: flag,
+  },
 });
 const { from = "1", seeds = "1000", seed } = values;
 if (values.help || ![from, seeds, seed ?? "1"].every((each) => /^[1-9]\d*$/.test(each))) {
@@ -93,6 +103,13 @@ const mode = (["upgrade", "release"] as const).find((name) => values[name]);
 const release = mode
   ? (createRequire(__filename)(`${__dirname}/release/library.cjs`) as { library: Library }).library
   : undefined;
-const draw = mode === "upgrade" ? drawUpgrade : drawPlan;
+
+function draw(seed: number): Plan {
+  const plan = mode === "upgrade" ? drawUpgrade(seed) : drawPlan(seed);
+  return values["at-least-once"]
+    ? { ...plan, options: { ...plan.options, processingGuarantee: "at_least_once" } }
+    : plan;
+}
+
 const run = seed === undefined ? runMany(Number(from), Number(seeds)) : explain(Number(seed), values.shrink === true);
 void run.then((hasPassed) => (process.exitCode = hasPassed ? 0 : 1));

@@ -202,6 +202,18 @@ function addWrongClock(
   rows.splice(at, 0, ...added.map((each, index) => ({ ...each, id: rows.length + index })));
 }
 
+/** Whether the pipeline has windows, and all of them have a default grace period. */
+function needsNoGrace(pipeline: Pipeline): boolean {
+  if (pipeline.kind === "window") return pipeline.emit === "updates";
+  return pipeline.kind === "selfJoin" || (pipeline.kind === "streamJoin" && pipeline.type === "join");
+}
+
+/** Moves two early rows of stream "a" to the end of the input. */
+function addStragglers(rows: Row[]): void {
+  for (const row of rows.filter(({ topic }) => topic === "a").slice(1, 3))
+    rows.push(...rows.splice(rows.indexOf(row), 1));
+}
+
 function drawOptions(random: SeededRandom): Plan["options"] {
   const sometimes = <T>(...values: T[]): T | undefined => (random.chance(0.3) ? random.pick(values) : undefined);
   if (random.chance(0.67)) return {};
@@ -276,6 +288,8 @@ function drawAny(seed: number): Plan {
   const hasWrongClock = random.chance(0.4);
   const isPlausible = hasWrongClock && (isLive || backlogShare === 1) && random.chance(0.7);
   if (hasWrongClock) addWrongClock(random, rows, { isLive, isPlausible });
+  const omitsGrace = Object.keys(options).length === 0;
+  if (omitsGrace && !isLive && !isPlausible && pipelines.every(needsNoGrace)) addStragglers(rows);
   const backlog = rows.splice(0, Math.floor(rows.length * backlogShare));
   // The model cannot predict what later operators make of a repeated result.
   const kinds = [...EVENTS, "kill" as const, "freeze" as const].filter(
@@ -298,7 +312,7 @@ function drawAny(seed: number): Plan {
     instances: random.pick([1, 2, 2, 3]),
     windowMs,
     graceMs: disorderMs,
-    omitsGrace: Object.keys(options).length === 0,
+    omitsGrace,
     keys,
     pipelines,
     chunks,

@@ -10,8 +10,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 let program: string;
 beforeAll(async () => (program = await bundleModel(directory)), 180_000);
 
-function run(from: number, seeds: number): string {
-  const args = [program, "--from", String(from), "--seeds", String(seeds)];
+function run(from: number, seeds: number, ...flags: string[]): string {
+  const args = [program, "--from", String(from), "--seeds", String(seeds), ...flags];
   const { stdout, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   return stdout + stderr;
 }
@@ -23,9 +23,9 @@ it("the runtime gives the results of a batch computation", () => {
 it("with at-least-once, two lookups in one table find their rows after a rollback", () => {
   const seed = 558;
   expect(drawPlan(seed)).toMatchObject({ pipelines: [{ kind: "twoLookups" }], events: [{ kind: "rejectWrites" }] });
-  expect(run(seed, 1)).toMatch(/^1 seeds: 1 equal, 0 failed/);
+  expect(run(seed, 1, "--at-least-once")).toMatch(/^1 seeds: 1 equal, 0 failed/);
 }, 180_000);
 
 it("a stop during a sample of progress causes no warning", () => {
-  expect(run(904, 1)).toMatch(/^1 seeds: 1 equal, 0 failed/);
+  expect(run(904, 1, "--at-least-once")).toMatch(/^1 seeds: 1 equal, 0 failed/);
 }, 180_000);
