@@ -136,7 +136,8 @@ export class CachedConsumer implements PartitionReader, ReadWaiter, Timed {
     if (wait.isDue && !isConfirmed) return void subscription.confirm(this, wait.mark);
     const survey = this.#survey(wait, wait);
     if (survey === undefined) return undefined;
-    const hasRead = wait.readUpTo !== undefined && (survey.isEnough || (isLate && survey.sizeBytes > 0));
+    const mayRespond = survey.isEnough || (isLate && survey.sizeBytes > 0);
+    const hasRead = wait.readUpTo !== undefined && mayRespond;
     const loading = survey.gaps.length === 0 || hasRead ? "nothing" : this.#load(wait, survey);
     if (loading === "impossible") return "uncached";
     if (!survey.isEnough && loading === "nothing" && !survey.isOutOfRange && !isLate) {
