@@ -65,7 +65,7 @@ export const streamsMutants: readonly Mutant[] = [
   {
     name: "streams-watermark-passes-clock",
     arena: "streams",
-    profile: "onClose live future regrouped",
+    profile: "onClose live future direct",
     file: "libs/streams/topology/src/task/open-inputs.ts",
     find: "waitMsMax: futureMsMax",
     replace: "waitMsMax: -Infinity",
