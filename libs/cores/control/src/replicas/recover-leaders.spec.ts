@@ -317,7 +317,7 @@ describe.each([
       world.apply(bucketClaimRecords({ generation: 0, id: "claim" }));
     }
 
-    it.each([{ "remote.storage.enable": "true" }, { "cleanup.policy": "compact" }] as Record<string, string>[])(
+    it.each([{}, { "remote.storage.enable": "true" }, { "cleanup.policy": "compact" }] as Record<string, string>[])(
       "a partition with %j continues from it if its logs were removed, but waits for missing volumes",
       (defaults) => {
         beginWithBucket(defaults);
@@ -331,8 +331,10 @@ describe.each([
       },
     );
 
-    it("any other partition waits, and its loss is an incident", () => {
+    it("a partition that is not in the bucket waits, and its loss is an incident", () => {
       beginWithBucket({});
+      const resource = { resourceType: ConfigResourceType.TOPIC, resourceName: "t" };
+      world.apply([record("ConfigRecord", { ...resource, name: "remote.storage.enable", value: "false" })]);
       for (const nodeId of [1, 2, 3]) start(nodeId, "clean stop", { lostLogs });
       expect(recover(emptyLogs())).toBe("-1");
       const request = { electionType: 1, topicPartitions: null, timeoutMs: 0 };
