@@ -31,7 +31,8 @@ export function* balancerFindings(status: BalancerStatus | undefined): Generator
     const { goal, needsOperator } = obstacle;
     // An obstacle to a drain or to growth is always reported. Others are reported only if the balancer may move replicas by itself.
     const isSerious = needsOperator || goal === "repair";
-    const isReported = goal === "drain" || ((repairs || goal === "grow") && isSerious);
+    const mayMove = repairs || goal === "grow";
+    const isReported = goal === "drain" || (mayMove && isSerious);
     if (!isReported) continue;
     const found = finding("balancer-obstacle", {
       check: checkOf(goal),

@@ -156,8 +156,6 @@ export class TestCluster {
       listeners: `PLAINTEXT://127.0.0.1:${9000 + nodeId},RPC://127.0.0.1:${9100 + nodeId}`,
       "replica.fetch.wait.max.ms": "200",
       "moldau.durability": "buffer",
-      // Tests decide when a replica joins the ISR.
-      "moldau.ready.isr.timeout.ms": "1",
       ...this.#config,
       ...this.#configOf(nodeId),
     };
@@ -192,7 +190,9 @@ export class TestCluster {
     const service = offered.service!;
     this.nodes.set(nodeId, { role, service, telemetry, directories, reachable: true });
     await eventually(() => {
-      if (role.notReady().length > 0) throw new Error(role.notReady().join("; "));
+      // Tests decide when a replica joins the ISR.
+      const reasons = role.notReady().filter((reason) => !reason.includes("not in sync yet"));
+      if (reasons.length > 0) throw new Error(reasons.join("; "));
     });
     return service;
   }

@@ -302,9 +302,8 @@ export class ActiveBalancer {
   private logObstacles(obstacles: readonly BalancerObstacle[]): void {
     // In the mode `advise`, only a drain and growth are expected to make progress.
     const acts = this.settings.mode !== "advise";
-    const lasting = obstacles.filter(
-      ({ needsOperator, goal }) => needsOperator && (acts || goal === "drain" || goal === "grow"),
-    );
+    const isPursued = (goal: string) => acts || goal === "drain" || goal === "grow";
+    const lasting = obstacles.filter(({ needsOperator, goal }) => needsOperator && isPursued(goal));
     for (const each of lasting) {
       if (this.logged.has(each.message)) continue;
       this.context.telemetry.log.warn({ goal: each.goal }, `the balancer is blocked: ${obstacleText(each)}`);
