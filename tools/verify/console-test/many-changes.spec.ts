@@ -235,7 +235,7 @@ it("the console and moldau consume show only committed records", async () => {
   const topic = "payments";
   await cluster.admin.createTopic({ name: topic, partitions: 1 });
   const user = await logIn("auditor", ["topic", topic, "read"]);
-  const valueAt = (offset: number) => user.read("record", { topic, partition: 0, offset });
+  const valueAt = (offset: number) => user.read("record", { topic, partition: 0, offset, format: "auto" });
   await using producer = createTransactionalProducer({ ...cluster.client, transactionalId: topic });
   const withdrawn = producer.transaction(async (transaction) => {
     await transaction.send({ topic, value: "withdrawn" });

@@ -42,6 +42,7 @@ export interface Mutant extends Edit {
     | "too-few-replicas"
     | "sequence-refused"
     | "position-out-of-range"
+    | "read-then-truncated"
     | "wrong-result"
     | "stuck"
     | "stopped"
