@@ -335,7 +335,7 @@ describe("version 3", () => {
     const topic = `${v3}/topics/wide`;
     await create("wide", { validate_only: true });
     expect(await rejection(`GET ${topic}`)).toMatch(/^40403/);
-    expect(await create("wide")).toMatchObject({ partitions_count: 1, replication_factor: 1 });
+    expect(await create("wide")).toMatchObject({ partitions_count: 1, replication_factor: 2 });
     expect(await rejection(`POST ${v3}/topics`, { topic_name: "wide" })).toMatch(/^40002/);
     for (const data of [1, 2]) await produce("wide", data);
     expect(await ok(`PATCH ${topic}`, { partitions_count: 3 })).toMatchObject({ partitions_count: 3 });
