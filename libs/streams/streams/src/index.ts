@@ -28,6 +28,7 @@ export type {
   ForeignKeyJoined,
   GlobalKTable,
   Grace,
+  GracePeriod,
   Grouped,
   Header,
   Joined,

@@ -33,7 +33,14 @@ export type {
   ProcessorSupplier,
 } from "./operators/processor";
 export type { StreamPartitioner, TopicNameExtractor } from "./operators/sink";
-export { type Grace, JoinWindows, SessionWindows, SlidingWindows, TimeWindows } from "./operators/windows";
+export {
+  type Grace,
+  type GracePeriod,
+  JoinWindows,
+  SessionWindows,
+  SlidingWindows,
+  TimeWindows,
+} from "./operators/windows";
 export type { PrepareContext, Serde, SerdeContext } from "./serdes/serde";
 export { Serdes } from "./serdes/serdes";
 export type { Window, Windowed } from "./serdes/windowed";

@@ -33,9 +33,11 @@ export async function ensureJobTopic(
   { isMoldau }: { isMoldau: boolean },
 ): Promise<number> {
   const { name, partitions, replicationFactor, retentionMs, deduplicationMs } = options;
+  // Apache Kafka lacks the keys, so turning deduplication off needs none there.
+  const needsKeys = isMoldau || deduplicationMs !== 0;
   const chosen: Settings = {
     ...(retentionMs !== undefined && { "retention.ms": String(retentionMs) }),
-    ...(deduplicationMs !== undefined && (isMoldau || deduplicationMs > 0) && deduplicationSettings(deduplicationMs)),
+    ...(deduplicationMs !== undefined && needsKeys && deduplicationSettings(deduplicationMs)),
   };
   const ensure = (defaults: Settings) => {
     const configs = { ...QUEUE_TOPIC_CONFIGS, ...defaults, ...chosen };
