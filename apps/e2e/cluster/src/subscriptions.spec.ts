@@ -66,7 +66,8 @@ async function subscribedTo(topic: string): Promise<RawConsumer> {
 
 it("reads a record once for ten consumers of 30 partitions, and counts it for each", async () => {
   const topic = "counted";
-  await cluster.createTopics({ [topic]: { partitions: 30 } });
+  // Only the consumers' reads are to count, so the bucket gets no copy.
+  await cluster.createTopics({ [topic]: { partitions: 30, configs: { "remote.storage.enable": "false" } } });
   const ten = Array.from({ length: 10 }, (_, i) => consumerOf({ topic, partitions: 30, usesSession: i % 2 === 0 }));
   const totals = async () => [await metric("moldau_broker_partition_reads_total"), await subscribedFetches()] as const;
   const costs: string[] = [];

@@ -20,9 +20,12 @@ describe.each(recordedMinors())("release 0.%i", (minor) => {
     try {
       await run({ minor, folder, checkout, libraries }, (name, observe) =>
         // The other half is for stopping the cluster, so that a failure shows its difference.
-        eventually(async () => expect({ [name]: asJson(await observe()) }).toEqual({ [name]: report[name] }), {
-          timeoutMs: defaultTimeoutMs() / 2,
-        }),
+        eventually(
+          async () => expect({ [name]: asJson(await observe(report[name])) }).toEqual({ [name]: report[name] }),
+          {
+            timeoutMs: defaultTimeoutMs() / 2,
+          },
+        ),
       );
     } finally {
       rmSync(folder, { recursive: true, force: true });

@@ -306,6 +306,7 @@ describe("one controller", () => {
     await expect(cluster.start(201)).rejects.toThrow(/belongs to node 7, but this is node 201/);
     await writeFile(file, "what is this");
     await expect(cluster.start(201)).rejects.toMatchObject({ name: "DataDirectoryError" });
+    await rm(path(directory, "controller-202"), { recursive: true });
     await writeFile(path(directory, "controller-202"), "a file");
     await expect(cluster.start(202)).rejects.toMatchObject({ name: "DataDirectoryError" });
     await expect(cluster.start(205)).rejects.toMatchObject({ name: "UsageError" });

@@ -321,7 +321,8 @@ describe("the coordinator role", () => {
   });
 
   it("keeps the position of a redrive beyond the retention of offsets", async () => {
-    const one = await cluster.startCoordinator(1, { "offsets.retention.check.interval.ms": "20" });
+    const config = { "offsets.retention.minutes": "1", "offsets.retention.check.interval.ms": "20" };
+    const one = await cluster.startCoordinator(1, config);
     cluster.assignAll(1, 1);
     await one.ready();
     const topics = [{ name: "orders", partitions: [{ partitionIndex: 0, committedOffset: 5, commitTimestamp: 1 }] }];

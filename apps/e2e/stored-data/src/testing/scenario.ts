@@ -6,7 +6,7 @@ import { type Cluster, SINCE, type Site, startCluster } from "./site";
 import type { Check, Subject } from "./subject";
 import { connectors } from "./subjects/connectors";
 import { queues } from "./subjects/queues";
-import { describeRecords, records } from "./subjects/records";
+import { describeRecords, records, withoutRaisedRetention } from "./subjects/records";
 import { schemas } from "./subjects/schemas";
 import { describeAccess, describeLogins, security } from "./subjects/security";
 import { sql } from "./subjects/sql";
@@ -77,7 +77,9 @@ export const OPENINGS: readonly Opening[] = [
     async run(site, check) {
       await using cluster = await startCluster(site, { data: "restored", saslPort: await freePort() });
       await cluster.moldau("restore backup --config remote.storage.enable=");
-      await check("records from the backup", () => describeRecords(cluster));
+      await check("records from the backup", async (reported) =>
+        withoutRaisedRetention(await describeRecords(cluster), reported),
+      );
       await check("access from the backup", () => describeAccess(cluster));
     },
   },

@@ -4,7 +4,7 @@ import type { Cluster } from "./site";
  * Compares what `observe` returns with what the release reported under that name, or records it if the release is running.
  * `observe` is called repeatedly, and must change nothing.
  */
-export type Check = (name: string, observe: () => unknown) => Promise<void>;
+export type Check = (name: string, observe: (reported?: unknown) => unknown) => Promise<void>;
 
 /** One kind of stored data. */
 export interface Subject {

@@ -47,7 +47,7 @@ const isInternal = (name: string): boolean =>
 const isData = ({ key }: IncomingRecord): boolean => !textOf(key)?.includes('"keytype":"NOOP"');
 
 /** The configuration and the committed records of each topic, with one line for each record. */
-export async function describeTopics(admin: Admin): Promise<Record<string, unknown>> {
+export async function describeTopics(admin: Admin) {
   const topics = (await admin.listTopics()).filter(({ name }) => !isInternal(name));
   const described = topics.map(async ({ name, partitions }) => {
     const records = await Promise.all(Array.from({ length: partitions }, (_, at) => recordsOf(admin, name, at)));

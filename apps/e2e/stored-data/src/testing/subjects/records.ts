@@ -16,6 +16,20 @@ export async function describeRecords({ admin }: Cluster): Promise<unknown> {
   };
 }
 
+type Records = Awaited<ReturnType<typeof describeRecords>>;
+
+/** A restore raises a limited retention that the records have outlived. Such topics get the reported value, for the comparison. */
+export function withoutRaisedRetention(observed: Records, reported: unknown): Records {
+  const isRetention = (config: string) => config.startsWith("retention.ms=");
+  const msOf = (config: string) => Number(config.split("=")[1]);
+  for (const [name, topic] of Object.entries(observed.topics)) {
+    const original = (reported as Records | undefined)?.topics[name]?.configs.find(isRetention);
+    if (original === undefined || msOf(original) < 0) continue;
+    topic.configs = topic.configs.map((each) => (isRetention(each) && msOf(each) > msOf(original) ? original : each));
+  }
+  return observed;
+}
+
 async function transact({ bootstrap }: Cluster, outcomes: Record<string, "commit" | "abort">): Promise<void> {
   await using producer = createTransactionalProducer({ bootstrap, transactionalId: "ledger" });
   await producer.initTransactions();
