@@ -20,6 +20,7 @@ it.each([
   [map, new Map([[1, 1]]), "a string as a key"],
   [map, new Date(), "found an instance of Date"],
   [logical("int", "date"), new Date("2030-01-31T23:00:00Z"), "no time of day"],
+  [logical("long", "local-timestamp-millis"), new Date("2030-01-31T23:00:00Z"), "no time zone"],
   [{ ...fixed("D", 12), logicalType: "duration" }, { years: 1, months: 0, days: 0, milliseconds: 0 }, "/years"],
   [[fixed("a.F"), fixed("b.F")], { F: Buffer.of() }, "a.F or b.F"],
   [decimal("2"), "12", "expected bytes"],

@@ -128,6 +128,10 @@ function timestamp(name: string, digits: number, zone: "Z" | ""): LogicalType {
       return printTime(BigInt(base as number), digits)?.concat(zone) ?? base;
     },
     toBase(value) {
+      if (types.isDate(value) && zone === "")
+        throw new Mismatch(
+          'a local timestamp has no time zone, unlike a Date; give a string such as "2030-01-31T23:59:00"',
+        );
       if (types.isDate(value) && digits === 3) return millisecondsOf(value);
       if (types.isDate(value)) return BigInt(millisecondsOf(value)) * 10n ** BigInt(digits - 3);
       if (typeof value !== "string") return value;

@@ -7,11 +7,12 @@ declare const TextEncoder: new () => {
 };
 declare const TextDecoder: new (
   label: string,
-  options: { ignoreBOM: boolean },
+  options: { ignoreBOM: boolean; fatal?: boolean },
 ) => { decode(bytes: Uint8Array): string };
 
 const encoder = new TextEncoder();
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+const strictDecoder = new TextDecoder("utf-8", { ignoreBOM: true, fatal: true });
 
 /** Up to this length, a loop is faster than TextDecoder. */
 const SHORT_TEXT_MAX = 24;
@@ -53,6 +54,17 @@ export function decodeUtf8(bytes: Uint8Array): string {
     codes[i] = bytes[i]!;
   }
   return String.fromCharCode.apply(null, codes);
+}
+
+/** Returns undefined for invalid UTF-8, in which `decodeUtf8` replaces different bytes with the same character. */
+export function decodeValidUtf8(bytes: Uint8Array): string | undefined {
+  const text = decodeUtf8(bytes);
+  if (!text.includes("\ufffd")) return text;
+  try {
+    return strictDecoder.decode(bytes);
+  } catch {
+    return undefined;
+  }
 }
 
 export function toBytes(data: Uint8Array | string): Uint8Array {

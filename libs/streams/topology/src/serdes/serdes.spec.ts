@@ -9,6 +9,8 @@ const hex = (bytes: Uint8Array | null) => Buffer.from(bytes!).toString("hex");
 
 it.each<[string, Serde<unknown>, unknown]>([
   ["efbbbfc3bc", Serdes.string, "\ufeffü"],
+  ["efbfbd", Serdes.string, "\ufffd"],
+  ["7f800000", Serdes.float, Infinity],
   ["fffe", Serdes.short, -2],
   ["fffffffe", Serdes.int, -2],
   ["fffffffeffffffff", Serdes.long, -(2 ** 32) - 1],
@@ -28,6 +30,8 @@ it.each<[string, Serde<unknown>, unknown]>([
 it("rejects what it cannot keep", () => {
   expect(() => bytesNow(Serdes.int, 2 ** 31, context)).toThrow("integers of 32 bits");
   expect(() => bytesNow(Serdes.string, undefined as never, context)).toThrow("use null");
+  expect(() => bytesNow(Serdes.float, 1e40, context)).toThrow("range of 32 bits");
+  expect(() => deserializeNow(Serdes.string, Buffer.from("Müller", "latin1"), context)).toThrow("reads UTF-8");
   expect(() => deserializeNow(Serdes.long, Buffer.alloc(8, 0x7f), context)).toThrow("use Serdes.bigint");
 });
 

@@ -1,5 +1,5 @@
 import { readInt32, readInt64, writeInt32, writeInt64 } from "../bytes/binary";
-import { decodeUtf8 } from "../bytes/text";
+import { decodeValidUtf8 } from "../bytes/text";
 import { type BuiltInSerde, type Serde, withoutHeaders } from "./serde";
 import { sessionWindowedSerde, timeWindowedSerde, type Windowed } from "./windowed";
 
@@ -61,7 +61,14 @@ const string: BuiltInSerde<string> = {
     if (typeof value === "string" || value === null) return value;
     throw rejected("string", "strings", value);
   },
-  deserialize: (bytes) => (bytes === null ? (null as never) : decodeUtf8(bytes)),
+  deserialize(bytes) {
+    if (bytes === null) return null as never;
+    const text = decodeValidUtf8(bytes);
+    if (text !== undefined) return text;
+    throw new TypeError(
+      "Serdes.string reads UTF-8, but got other bytes; use Serdes.bytes, or the serde of their format",
+    );
+  },
   sharesBytes: false,
 };
 withoutHeaders.add(string);
@@ -130,8 +137,8 @@ export const Serdes = {
   float: fixedSize<number>({
     name: "float",
     size: 4,
-    expected: "numbers",
-    accepts: (value) => typeof value === "number",
+    expected: "numbers within the range of 32 bits",
+    accepts: (value) => typeof value === "number" && Number.isFinite(Math.fround(value)) === Number.isFinite(value),
     isLossy: true,
     ...viaView(
       () => view.getFloat32(0),
