@@ -14,6 +14,17 @@ export const TIMESTAMP_TYPE_KEY = "message.timestamp.type";
 /** A record header with decimal digits, which shortens that period for one record. With 0, the record is not deduplicated. */
 export const JOB_DEDUPLICATION_HEADER = DEDUPLICATION_KEY;
 
+/** The headers that a job's results may inherit. Results that all had its id would be dropped as duplicates of each other. */
+export function withoutJobId<Headers extends readonly { readonly name: string }[]>(
+  headers: Headers,
+): Headers | Headers[number][] {
+  return headers.some(isOfJobId) ? headers.filter((header) => !isOfJobId(header)) : headers;
+}
+
+function isOfJobId({ name }: { readonly name: string }): boolean {
+  return name === JOB_ID_HEADER || name === JOB_DEDUPLICATION_HEADER;
+}
+
 /**
  * The error message for a record that is not written because of its id (KIP-467). `originalOffset` is undefined if an earlier record
  * of the same batch has the id.

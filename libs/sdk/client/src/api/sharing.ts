@@ -100,7 +100,7 @@ export interface ShareConsumer {
 export type Job<K = Uint8Array | null, V = Uint8Array | null> = Omit<ShareRecord, "key" | "value"> & {
   key: K;
   value: V;
-  /** Set if the job was sent with a `jobId`. */
+  /** Set if the job was sent with a `jobId`. `headers` omits the id, so that they can be forwarded to further jobs. */
   jobId?: string;
 };
 

@@ -1,4 +1,4 @@
-import { isOutage } from "@moldau/extensions";
+import { isOutage, withoutJobId } from "@moldau/extensions";
 import type { Job, JobContext, JobHandler, Serde, Serdes, ShareRecord } from "../api";
 import { jobIdOf } from "../producer/job-id";
 import { unreadable } from "../serialization";
@@ -52,5 +52,5 @@ function jobOf<K, V>(record: ShareRecord, key: K, value: V): Job<K, V> {
   const { topic, partition, offset, timestampMs, timestampType, leaderEpoch, headers, deliveryCount } = record;
   const job = { topic, partition, offset, timestampMs, timestampType, leaderEpoch, key, value, headers, deliveryCount };
   const jobId = jobIdOf(headers);
-  return jobId === undefined ? job : { jobId, ...job };
+  return jobId === undefined ? job : { jobId, ...job, headers: withoutJobId(headers) };
 }

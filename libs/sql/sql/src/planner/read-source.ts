@@ -72,8 +72,8 @@ const NO_METADATA: RecordMetadata = { timestampMs: -1, partition: -1, offset: -1
 
 function withMetadata(records: Stream, rowOf: (key: Key, value: Row, record: RecordMetadata) => Row): Stream {
   return records.processValues<Row | null>((context) => ({
-    process({ key, value, timestampMs, headers }) {
-      const { partition, offset } = context.recordMetadata!;
+    process({ key, value, timestampMs }) {
+      const { partition, offset, headers } = context.recordMetadata!;
       context.forward({ value: value && rowOf(key, value, { timestampMs, partition, offset, headers }) });
     },
   }));

@@ -32,3 +32,28 @@ it("permits only reads between its calls, and nothing after its task is closed",
   expect(read).toThrow("after its task was closed");
   expect(harness.output()).toEqual(["a=v@1", "a=w@1"]);
 });
+
+it("gives results the job id that a processor sets, but not that of their input", () => {
+  const header = (name: string, value: string) => ({ name, value: Buffer.from(value) });
+  const builder = new StreamsBuilder();
+  const words = builder.stream("in", strings).flatMapValues((line) => line.split(" "));
+  words.to("plain", strings);
+  words
+    .processValues<string>((context) => ({
+      process({ value, headers }) {
+        const id = context.recordMetadata!.headers.find(({ name }) => name === "moldau.job.id")!;
+        context.forward({ value, headers: [...headers, header(id.name, `${String(id.value)}-${value}`)] });
+      },
+    }))
+    .repartition({ name: "moved", ...strings })
+    .to("named", strings);
+  const harness = new Harness(builder);
+  const given = [header("moldau.job.id", "7"), header("moldau.deduplication.ms", "5"), header("tenant", "t")];
+  harness.pipe("in", "k", "a b", 1, given);
+  const headersIn = (topic: string) =>
+    harness.topics
+      .get(topic)!
+      .map(({ headers }) => headers.map(({ name, value }) => `${name}=${String(value)}`).join());
+  expect(headersIn("plain")).toEqual(["tenant=t", "tenant=t"]);
+  expect(headersIn("named")).toEqual(["tenant=t,moldau.job.id=7-a", "tenant=t,moldau.job.id=7-b"]);
+});

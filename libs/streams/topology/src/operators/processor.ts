@@ -19,8 +19,15 @@ export interface ProcessingContext {
   readonly applicationId: string;
   /** The task's id, which consists of the subtopology and the partition, such as `1_4`. */
   readonly taskId: string;
-  /** The position of the input record; undefined in a punctuator. */
-  readonly recordMetadata: { readonly topic: string; readonly partition: number; readonly offset: number } | undefined;
+  /** The position of the input record, and all its headers, including a job's id. Undefined in a punctuator. */
+  readonly recordMetadata:
+    | {
+        readonly topic: string;
+        readonly partition: number;
+        readonly offset: number;
+        readonly headers: readonly Header[];
+      }
+    | undefined;
   /** The highest timestamp that the task has seen, or -1. */
   readonly streamTimeMs: number;
   /** The time at which the task took its current batch. A test driver controls it. */
@@ -86,7 +93,9 @@ class Context implements ProcessorContext<unknown, unknown> {
   get recordMetadata() {
     this.checkInCall("recordMetadata");
     const { record } = this.step.task;
-    return record && { topic: record.topic, partition: record.partition, offset: record.offset };
+    return (
+      record && { topic: record.topic, partition: record.partition, offset: record.offset, headers: record.headers }
+    );
   }
 
   get streamTimeMs(): number {

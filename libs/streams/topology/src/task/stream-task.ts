@@ -6,10 +6,12 @@
 // - Trusted time also excludes doubted timestamps, which are ahead of the task's clock and may yet prove wrong. Without
 //   watermarks, windows close only up to it.
 // - The watermark of a step is the time that all its inputs have reached. With watermarks, windows close only up to that.
+import { withoutJobId } from "@moldau/extensions";
 import { messageOf, StreamsError } from "../errors";
 import type { Node } from "../graph/graph";
 import { usersOfStores } from "../graph/subtopologies";
 import type {
+  Header,
   IdleInput,
   InputRecord,
   StoreView,
@@ -238,7 +240,7 @@ export class StreamTask implements Task {
       queue.receiver ??= steps.receiverOf(source.children);
       const traced = this.host.traceRecord?.(record);
       if (this.host.trace) this.trace(queue, record);
-      else queue.receiver(queue.key, queue.value, queue.timestampMs, (traced ?? record).headers);
+      else queue.receiver(queue.key, queue.value, queue.timestampMs, headersForSteps(queue, traced ?? record));
       traced?.end();
       if (isFirstReading) scope.counters.processed++;
       const punctuators = steps.streamTime[scope.lane]!;
@@ -327,8 +329,9 @@ export class StreamTask implements Task {
     this.steps.close();
   }
 
-  private trace({ receiver, key, value, timestampMs }: InputQueue, record: InputRecord): void {
-    this.host.trace!(record, () => receiver!(key, value, timestampMs, record.headers));
+  private trace(queue: InputQueue, record: InputRecord): void {
+    const { receiver, key, value, timestampMs } = queue;
+    this.host.trace!(record, () => receiver!(key, value, timestampMs, headersForSteps(queue, record)));
   }
 
   /** Enters the lane of the next record. The second pass finds a record that has only waited for a leading lane to skip it. */
@@ -410,4 +413,12 @@ export class StreamTask implements Task {
       throw new StreamsError(message, { record: this.scope.record, cause });
     }
   }
+}
+
+/** Results do not inherit the id of an input job. An id in an internal topic was set by a processor, and stays. */
+function headersForSteps(
+  { source }: InputQueue,
+  { headers }: { readonly headers: readonly Header[] },
+): readonly Header[] {
+  return source.isInternal ? headers : withoutJobId(headers);
 }
