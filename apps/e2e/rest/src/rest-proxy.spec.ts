@@ -75,7 +75,7 @@ const values = async (at: string, query = "") => (await read(at, query)).map(({ 
 const committed = async (group: string) => (await admin.committedOffsets(group)).map(({ offset }) => offset);
 
 async function instance(group: string, settings = {}): Promise<string> {
-  const all = { format: "json", "auto.offset.reset": "earliest", ...settings };
+  const all = { format: "json", ...settings };
   const url = new URL((await ok<{ base_uri: string }>(`POST /consumers/${group}`, all)).base_uri);
   expect(url.origin).toBe(balancer.url);
   return url.pathname;

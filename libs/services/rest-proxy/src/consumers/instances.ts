@@ -83,7 +83,7 @@ export class Instances {
       throw new HttpError(Code.TOO_MANY, `this proxy has ${this.own.size} consumer instances; ${remedy}`);
     }
     const { consumer: defaults, commitsByDefault = true, log } = this.options;
-    const { offsetReset = defaults?.offsetReset ?? "latest", isolation = defaults?.isolation ?? "read_committed" } =
+    const { offsetReset = defaults?.offsetReset ?? "earliest", isolation = defaults?.isolation ?? "read_committed" } =
       given;
     const settings = {
       ...defaults,
