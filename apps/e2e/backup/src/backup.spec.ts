@@ -243,6 +243,21 @@ step("goes on after interruptions, and never looks whole before", async () => {
   expect(await topicsOf(target)).not.toContain("unfinished");
 });
 
+step("gives the topics of a single broker the default replication factor", async () => {
+  const { save, load } = await scene("single", 1, { "min.insync.replicas": "2" });
+  await save();
+  await using cluster = await startCluster({ brokers: 3 });
+  const client = { bootstrap: cluster.bootstrap };
+  await using admin = createAdmin(client);
+  await load({ client, without: ["acls"] });
+  await load({ client, without: ["acls"], prefix: "one.", replicationFactor: 1 });
+  const store = directoryStore(join(folder, "three"));
+  await backUp(store, { client });
+  await restore(store, { client, prefix: "again." });
+  const topics = await admin.describeTopics(["single", "one.single", "again.single", "again.one.single"]);
+  expect(topics.map(({ partitions }) => partitions[0]!.replicas.length)).toEqual([3, 1, 3, 1]);
+});
+
 step("does not restore into topics with other data", async () => {
   const { save, load, expectSame } = await scene("mixed", 4);
   await save();

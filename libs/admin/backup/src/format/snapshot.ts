@@ -34,6 +34,8 @@ export interface SavedTopic {
   name: string;
   topicId: string;
   replicationFactor: number;
+  /** Set if the cluster had all its replicas on one broker, so that the replication factor was no choice. */
+  isOnOnlyBroker?: true;
   configs: Record<string, string>;
   partitions: SavedPartition[];
 }

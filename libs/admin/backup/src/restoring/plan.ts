@@ -13,6 +13,8 @@ import { giveUpLostGroupOffsets } from "./lost-group-offsets";
 import { isMarker, markerOf } from "./marker";
 import { planWorkloads } from "./plan-workloads";
 
+const CLUSTER_DEFAULT = -1;
+
 export interface RestoreOptions extends Selection, Watcher {
   client: ClientOptions;
   /** The newest by default. */
@@ -54,7 +56,8 @@ export function planRestore(snapshot: Snapshot, options: RestoreOptions): Snapsh
     topics: topics.map((topic) => ({
       ...topic,
       name: prefix + topic.name,
-      replicationFactor: options.replicationFactor ?? topic.replicationFactor,
+      replicationFactor:
+        options.replicationFactor ?? (topic.isOnOnlyBroker ? CLUSTER_DEFAULT : topic.replicationFactor),
       configs: Object.fromEntries(
         Object.entries({ ...topic.configs, ...options.configs }).filter(([key]) => options.configs?.[key] !== ""),
       ),

@@ -205,8 +205,8 @@ async function createTopic(
   const early = Object.entries(topic.configs).filter(([key]) => FROM_THE_START.test(key));
   const configs = { ...Object.fromEntries(early), ...temporary };
   // Before Kafka 4.0, such a topic accepts records only from producers that do not wait for all replicas.
-  if (Number(configs["min.insync.replicas"]) > replicationFactor)
-    configs["min.insync.replicas"] = String(replicationFactor);
+  const replicasMin = Math.max(1, replicationFactor);
+  if (Number(configs["min.insync.replicas"]) > replicasMin) configs["min.insync.replicas"] = String(replicasMin);
   await admin.createTopic({ name, partitions: partitions.length, replicationFactor, configs, ...AS_RESTORE });
   await awaitVisible(`topic ${name}`, options, () =>
     unless(admin.describeTopics([name]), KafkaError.UNKNOWN_TOPIC_OR_PARTITION),

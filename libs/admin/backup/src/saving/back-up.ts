@@ -161,6 +161,8 @@ async function planTopics(
   );
   const selected = await withoutAliases(admin, matching, options);
   const before = new Map(earlier.map((topic) => [identityOf(topic), topic]));
+  // The brokers that a cluster lists can be its gateways.
+  const brokerIds = new Set(all.flatMap(({ partitions }) => partitions.flatMap(({ replicas }) => replicas)));
   const nowMs = Date.now();
   const topics: SavedTopic[] = [];
   await forEachAbortable(await withoutAddingReplicas(admin, selected), options, async (topic) => {
@@ -177,6 +179,7 @@ async function planTopics(
       topicId,
       // This is the smallest replica count. A reassignment adds replicas, and this user may not be allowed to list the reassignments.
       replicationFactor: partitions.reduce((least, { replicas }) => Math.min(least, replicas.length), Infinity),
+      ...(brokerIds.size === 1 && { isOnOnlyBroker: true }),
       configs: valuesOf(ownEntries("topic", entries)),
       partitions: partitions.map((_, index) => {
         const saved = before.get(identityOf(topic))?.partitions[index];
