@@ -7,7 +7,7 @@ import { configsOf, describeTopics, offsetsOf, recordsOf, textOf } from "../topi
 const CODECS = ["none", "gzip", "snappy", "lz4", "zstd"] as const;
 
 /** What a backup and a bucket also contain. */
-export async function describeRecords({ admin }: Cluster): Promise<unknown> {
+export async function describeRecords({ admin }: Cluster) {
   return {
     topics: await describeTopics(admin),
     offsets: { billing: await offsetsOf(admin, "billing"), audit: await offsetsOf(admin, "audit") },
@@ -25,7 +25,8 @@ export function withoutRaisedRetention(observed: Records, reported: unknown): Re
   for (const [name, topic] of Object.entries(observed.topics)) {
     const original = (reported as Records | undefined)?.topics[name]?.configs.find(isRetention);
     if (original === undefined || msOf(original) < 0) continue;
-    topic.configs = topic.configs.map((each) => (isRetention(each) && msOf(each) > msOf(original) ? original : each));
+    const configs = topic.configs.map((each) => (isRetention(each) && msOf(each) > msOf(original) ? original : each));
+    observed.topics[name] = { ...topic, configs };
   }
   return observed;
 }
