@@ -40,6 +40,31 @@ async function read(consumer: Consumer, count: number): Promise<string[]> {
   return values;
 }
 
+it("rejects options after the records or the topics, and text that UTF-8 cannot encode", async () => {
+  await using producer = createProducer(cluster.client);
+  await using consumer = createConsumer({ ...cluster.client, groupId: "trailing" });
+  const record = { topic: "trailing", value: "v" };
+  const call = (target: object, name: string, ...args: unknown[]) => Reflect.get(target, name).apply(target, args);
+  await expect(call(producer, "send", record, { delay: 5000 })).rejects.toThrow(/delay is not an option.*delayMs/);
+  await expect(call(producer, "sendAll", [record], { delay: 5000 })).rejects.toThrow(/delay is not an option/);
+  await expect(call(consumer, "subscribe", ["trailing"], { fromBeginning: false })).rejects.toThrow(/not an option/);
+  await expect(producer.send({ ...record, key: "😀".slice(0, 1) })).rejects.toThrow(/key: has a lone surrogate/);
+});
+
+it("aborts a transaction with an invalid record that the program did not await", async () => {
+  const topic = "half-valid";
+  await using producer = createTransactionalProducer({ ...cluster.client, transactionalId: topic });
+  const transaction = producer.transaction(async ({ send, sendAll }) => {
+    await send({ topic, value: "debit" });
+    void sendAll([{ topic, value: 5 as never }]);
+  });
+  await expect(transaction).rejects.toThrow(/neither text nor bytes/);
+  await producer.transaction(({ send }) => send({ topic, value: "next" }));
+  await using consumer = createConsumer({ ...cluster.client, groupId: topic });
+  await consumer.subscribe([topic]);
+  expect(await read(consumer, 1)).toEqual(["next"]);
+});
+
 describe.each(["classic", "consumer"] as const)("a member of a %s group", (groupProtocol) => {
   const join = async (topic: string, more: Partial<ConsumerOptions> = {}): Promise<Consumer> => {
     const options = { bootstrap: cluster.bootstrap, groupId: `${groupProtocol}-${topic}`, groupProtocol };

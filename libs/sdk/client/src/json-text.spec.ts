@@ -5,6 +5,7 @@ it.each([
   [{ total: NaN }, "value.total is NaN"],
   [{ items: [1, undefined] }, "value.items[1] is of type undefined"],
   [[{ at: new Date(NaN) }], "value[0].at is an invalid Date"],
+  [{ image: new Uint8Array([1]) }, "value.image is an instance of Uint8Array"],
   [{ tags: new Set(["a"]) }, "value.tags is an instance of Set"],
   [{ id: 1n, seen: new Map() }, "value.seen is an instance of Map"],
 ])("rejects %p", (value, message) => {

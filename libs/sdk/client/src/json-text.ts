@@ -2,11 +2,11 @@
 // faster than any replacement, so they run first, and a value is examined only if its text has a trace of such a loss.
 import { types } from "node:util";
 
-const TRACE_OF_LOSS = /null|\{\}/;
+const TRACE_OF_LOSS = /null|\{(\}|"0":)/;
 /** A double holds each number that is shorter, and whose exponent has at most two digits. */
 const LONG_NUMBER = /\d[\d.]{15,}(?:e[+-]?\d+)?|\d[\d.]*e[+-]?\d{3,}/gi;
-/** The built-in objects whose content is not in their properties. */
-const OPAQUE = /^\[object (\w*Map|\w*Set|\w*ArrayBuffer|RegExp|Error|Promise)\]$/;
+/** The built-in objects whose content JSON does not restore. */
+const OPAQUE = /^\[object (\w*Map|\w*Set|\w*ArrayBuffer|\w+Array|DataView|RegExp|Error|Promise)\]$/;
 
 /** Prints a `bigint` with all its digits. @throws TypeError for a value that JSON would change */
 export function printJsonText(value: unknown): string {

@@ -13,7 +13,7 @@ import type {
   TypedProducer,
   TypedRecord,
 } from "./api";
-import { checkOptions } from "./check-options";
+import { checkOptions, trailingOptionsError } from "./check-options";
 import { KafkaClientError } from "./client-error";
 import { asBuffer } from "./consumer/fetched-records";
 import { parseJsonText, printJsonText } from "./json-text";
@@ -103,8 +103,10 @@ export function typedProducer<K = Uint8Array | string | null, V = Uint8Array | s
   /** A record whose serializer waits for a registry must not be overtaken by a later one. */
   let handedOver: Promise<unknown> = Promise.resolve();
   return {
-    send: (record) =>
+    send: (record, trailing?: unknown) =>
       new Promise((resolve, reject) => {
+        const error = trailingOptionsError("send", trailing);
+        if (error) throw error;
         const written = serialize(record).catch(reject);
         handedOver = Promise.all([written, handedOver])
           .then(([bytes]) => bytes && resolve(producer.send(bytes)))

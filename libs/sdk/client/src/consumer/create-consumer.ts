@@ -15,6 +15,7 @@ import type {
   PatientHandler,
   SeekTarget,
 } from "../api";
+import { trailingOptionsError } from "../check-options";
 import { closedError, isClientError, KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
 import { CONSUMER_OPTIONS, readOptions } from "../options";
@@ -130,8 +131,10 @@ class PollingConsumer implements Consumer {
     });
   }
 
-  subscribe(topics: Parameters<Consumer["subscribe"]>[0]): Promise<void> {
+  subscribe(topics: Parameters<Consumer["subscribe"]>[0], trailing?: unknown): Promise<void> {
     const { groupId } = this.options;
+    const misplaced = trailingOptionsError("subscribe", trailing);
+    if (misplaced) return Promise.reject(misplaced);
     if (this.closed !== undefined) return Promise.reject(closedError());
     if (groupId === undefined) return refusal("subscribe needs a groupId; without one, assign partitions");
     if (this.membership === undefined && this.partitions.length > 0) {

@@ -14,6 +14,7 @@ import type {
   RecordPlace,
   RecordToSend,
 } from "../api";
+import { trailingOptionsError } from "../check-options";
 import { activeTraceparent } from "../opentelemetry";
 import { closedError, KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -148,12 +149,16 @@ export class BufferedProducer implements Producer, ProducerQueue {
 
   send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   send(record: RecordToSend): Promise<RecordPlace>;
-  send(given: RecordToSend | readonly RecordToSend[]): Promise<RecordPlace | RecordPlace[]> {
+  send(given: RecordToSend | readonly RecordToSend[], trailing?: unknown): Promise<RecordPlace | RecordPlace[]> {
+    const error = trailingOptionsError("send", trailing);
+    if (error) return Promise.reject(error);
     const records = severalOf(given);
     return records === undefined ? this.sendOne(given as RecordToSend) : this.sendAll(records);
   }
 
-  async sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]> {
+  async sendAll(records: readonly RecordToSend[], trailing?: unknown): Promise<RecordPlace[]> {
+    const error = trailingOptionsError("send", trailing);
+    if (error) throw error;
     // Waits for all, so that no failure of another record stays unhandled.
     const ends = await Promise.allSettled(records.map((record) => this.sendOne(record)));
     return ends.map((end) => {

@@ -146,7 +146,10 @@ export function viewOf(given: unknown): Uint8Array | undefined {
 }
 
 function bytesOf(given: unknown, what: string, memory?: BatchMemory): Uint8Array {
-  if (typeof given === "string") return bytesOfText(given);
+  if (typeof given === "string") {
+    if (given.isWellFormed()) return bytesOfText(given);
+    throw invalidRecord(`${what}: has a lone surrogate, which UTF-8 cannot encode; toWellFormed() replaces it`, given);
+  }
   const view = viewOf(given);
   if (view !== undefined) {
     const copy = memory && isRecycled(view.length) ? memory.take(view.length) : Buffer.allocUnsafe(view.length);

@@ -1,3 +1,4 @@
+import { setImmediate as nextIteration } from "node:timers/promises";
 import { KafkaError } from "@moldau/base";
 import type { Consumer, RecordToSend, Transaction, TransactionalProducer } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
@@ -5,6 +6,7 @@ import { looping } from "../handling/looping";
 
 /** The maximum number of attempts of a commit whose outcome is unknown. Each attempt may last until the client's timeout. */
 const COMMITS_MAX = 3;
+const INVALID_CODES: readonly number[] = [KafkaError.INVALID_RECORD, KafkaError.INVALID_REQUEST];
 
 /**
  * Implements `TransactionalProducer.transaction`.
@@ -17,11 +19,19 @@ export async function runTransaction<T>(
   sources: Set<Consumer>,
 ): Promise<T> {
   const consumers = new Set<Consumer>();
+  let invalid: KafkaClientError | undefined;
+  /** The program need not await each record. The commit reports failures, except of records that the producer never accepted. */
+  const handled = <S>(sent: Promise<S>): Promise<S> => {
+    sent.catch((error: unknown) => {
+      if (isClientError(error) && INVALID_CODES.includes(error.code)) invalid ??= error;
+    });
+    return sent;
+  };
   await producer.beginTransaction();
   try {
     const result = await work({
-      send: ((given: RecordToSend) => handled(producer.send(given))) as Transaction["send"],
-      sendAll: (records) => handled(producer.sendAll(records)),
+      send: ((...given: [RecordToSend]) => handled(producer.send(...given))) as Transaction["send"],
+      sendAll: (...given) => handled(producer.sendAll(...given)),
       commitPositionsOf: async (consumer) => {
         const isInEachOrForAwait = looping.has(consumer);
         if (isInEachOrForAwait) {
@@ -38,6 +48,9 @@ export async function runTransaction<T>(
         await producer.sendOffsetsToTransaction(offsets, consumer.groupMetadata());
       },
     });
+    // The rejection of an invalid record takes some microtasks.
+    await nextIteration();
+    if (invalid) throw invalid;
     await commit(producer);
     if (consumers.size > 0) sources.clear();
     for (const consumer of consumers) sources.add(consumer);
@@ -48,12 +61,6 @@ export async function runTransaction<T>(
     for (const consumer of new Set([...sources, ...consumers])) consumer.seekToCommitted();
     throw error;
   }
-}
-
-/** The commit reports failures, so the program need not await each record. */
-function handled<T>(sent: Promise<T>): Promise<T> {
-  sent.catch(() => undefined);
-  return sent;
 }
 
 async function commit(producer: TransactionalProducer): Promise<void> {

@@ -13,6 +13,7 @@ import type {
   TransactionalProducer,
   TransactionalProducerOptions,
 } from "../api";
+import { trailingOptionsError } from "../check-options";
 import { KafkaClientError } from "../client-error";
 import { Cluster } from "../cluster";
 import { activeTraceparent } from "../opentelemetry";
@@ -72,13 +73,13 @@ export class TransactionalBufferedProducer implements TransactionalProducer, Pro
 
   send(records: readonly RecordToSend[]): Promise<RecordPlace[]>;
   send(record: RecordToSend): Promise<RecordPlace>;
-  send(given: RecordToSend | readonly RecordToSend[]): Promise<RecordPlace | RecordPlace[]> {
-    const { refusal } = this.core;
+  send(given: RecordToSend | readonly RecordToSend[], trailing?: unknown): Promise<RecordPlace | RecordPlace[]> {
+    const refusal = this.core.refusal ?? trailingOptionsError("send", trailing);
     return refusal === undefined ? this.records.send(given as RecordToSend) : Promise.reject(refusal);
   }
 
-  sendAll(records: readonly RecordToSend[]): Promise<RecordPlace[]> {
-    const { refusal } = this.core;
+  sendAll(records: readonly RecordToSend[], trailing?: unknown): Promise<RecordPlace[]> {
+    const refusal = this.core.refusal ?? trailingOptionsError("send", trailing);
     return refusal === undefined ? this.records.sendAll(records) : Promise.reject(refusal);
   }
 

@@ -1,4 +1,5 @@
 import type { AcknowledgeType, ShareConsumer, ShareConsumerOptions, ShareRecord } from "../api";
+import { trailingOptionsError } from "../check-options";
 import { closedError, type KafkaClientError } from "../client-error";
 import { readPollRecords, readPollTime } from "../consumer/read-arguments";
 import { Waker } from "../consumer/waker";
@@ -39,8 +40,10 @@ class PollingShareConsumer implements ShareConsumer {
     });
   }
 
-  async subscribe(topics: readonly string[]): Promise<void> {
+  async subscribe(topics: readonly string[], trailing?: unknown): Promise<void> {
     if (this.state === "closed") throw closedError();
+    const error = trailingOptionsError("subscribe", trailing);
+    if (error) throw error;
     const names = readShareTopics(topics);
     this.state = "subscribed";
     await this.member.subscribe(names);
