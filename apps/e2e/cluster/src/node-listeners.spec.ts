@@ -114,7 +114,8 @@ it("a PLAINTEXT controller port serves no records, although the inter-broker lis
   await cluster.start(COMBINED, () => protocols("PLAINTEXT", "PLAINTEXT"));
   await expectRecordsToFlow(cluster.nodes);
   const { ports } = cluster.nodes[0]!;
-  expect([await servedAt(ports.controller), await servedAt(ports.broker)]).toEqual([["quorum"], ["records"]]);
+  await eventually(async () => expect(await servedAt(ports.controller)).toEqual(["quorum"]));
+  await eventually(async () => expect(await servedAt(ports.broker)).toEqual(["records"]));
 });
 
 it("combined nodes use client certificates between brokers, beside a PLAINTEXT controller listener", async () => {
@@ -126,7 +127,8 @@ it("combined nodes use client certificates between brokers, beside a PLAINTEXT c
   await expectRecordsToFlow(cluster.nodes);
   expect(rejections()).toEqual([]);
   const { ports } = cluster.nodes[0]!;
-  expect([await servedAt(ports.controller), await servedAt(ports.broker)]).toEqual([["quorum"], []]);
+  await eventually(async () => expect(await servedAt(ports.controller)).toEqual(["quorum"]));
+  expect(await servedAt(ports.broker)).toEqual([]);
 });
 
 it("with ACLs, a certificate's principal needs ClusterAction, and loses its connections with it", async () => {

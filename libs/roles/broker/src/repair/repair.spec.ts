@@ -162,7 +162,8 @@ it("serves committed reads before a lost marker, unless they contain transaction
   await eventually(async () => expect(await cluster.described(1, topic)).toMatchObject({ damageState: "lost" }));
   const read = async (fetchOffset: number) =>
     (await cluster.broker(1).read(readOf(topic, { fetchOffset, isolationLevel: 1 }), noContext)).partitions[0]!;
-  expect([...batchesOf(Buffer.concat((await read(0)).records))]).toHaveLength(5);
+  // A lone leader syncs the recovered records before it serves them.
+  await eventually(async () => expect([...batchesOf(Buffer.concat((await read(0)).records))]).toHaveLength(5));
   expect((await read(18)).records).toEqual([]);
 
   // The broker could not find the transactional batches in a file range.
