@@ -129,7 +129,7 @@ async function examine(
       if (value) minInSync.set(name, Number(value));
     }),
   );
-  const health = assessHealth(facts, { advises: true });
+  const health = assessHealth(facts);
   const partitions = topics.flatMap(({ name, partitions }) => partitions.map((each) => ({ topic: name, ...each })));
   return {
     health,

@@ -39,9 +39,3 @@ export function findingsFor<Id extends HealthProblemId>(
 ): HealthFinding[] {
   return checks.map((check) => ({ ...finding(id, facts), check }));
 }
-
-/** Whether only the doctor reports the problem. A process of another release may send an id that is not declared here. */
-export function isAdvice(id: string | undefined): boolean {
-  const problems: Partial<Record<string, HealthProblem>> = HEALTH_PROBLEMS;
-  return id !== undefined && problems[id]?.isAdvice === true;
-}

@@ -11,8 +11,6 @@ export interface HealthProblem extends Declaration {
   readonly mildIf?: string;
   /** The message names its remedy, so `moldau doctor` does not add that of the check. */
   readonly isSelfContained?: true;
-  /** A cluster with default settings can have it while everything works, so only the doctor reports it. */
-  readonly isAdvice?: true;
   readonly text: Text;
 }
 

@@ -27,7 +27,7 @@ it("finds no problem in a healthy cluster", () => {
   expect(after({})).toEqual({ status: "healthy", problems: [] });
 });
 
-it("gives advice only to the doctor", () => {
+it("omits the last release's advice on a deleted setting, and keeps unknown findings", () => {
   const findings = ["cluster-creation-allowed", "of-a-later-release"].map((id) => ({
     id,
     check: "gateways",
@@ -36,7 +36,6 @@ it("gives advice only to the doctor", () => {
   }));
   const facts = { ...well, pipeline: { findings, counts: {} } } as HealthFacts;
   expect(assessHealth(facts).warnings).toEqual(["of-a-later-release"]);
-  expect(assessHealth(facts, { advises: true }).warnings).toEqual(["cluster-creation-allowed", "of-a-later-release"]);
 });
 
 it("reports a full disk as unhealthy", () => {

@@ -1,5 +1,5 @@
 import { HEALTH_CHECKS, type HealthCheck, type HealthFinding, type ServiceKind } from "@moldau/extensions";
-import { finding, findingsFor, isAdvice } from "@moldau/problems";
+import { finding, findingsFor } from "@moldau/problems";
 import { balancerFindings } from "./balancer-findings";
 import { type ClusterFigures, figuresOf } from "./cluster-figures";
 import { diskFindings, hiddenTopicFindings, outages, weaknesses } from "./cluster-findings";
@@ -26,8 +26,6 @@ export interface Health extends ClusterFigures {
 export interface HealthOptions {
   /** With `cluster`, the status depends only on what a rolling restart must wait for. */
   scope?: "all" | "cluster" | undefined;
-  /** Includes advice on settings, as the doctor does. */
-  advises?: boolean | undefined;
   /** These must be running, in either scope. */
   nodes?: readonly number[] | undefined;
   services?: readonly ServiceKind[] | undefined;
@@ -55,7 +53,8 @@ export function assessHealth(facts: HealthFacts, options: HealthOptions = {}): H
     ...unmetExpectations(facts, figures, options),
     ...(facts.gaps ?? []),
   ];
-  const ofPipeline = (facts.pipeline?.findings ?? []).filter(({ id }) => options.advises || !isAdvice(id));
+  // During a rolling upgrade, controllers of the last release advise a setting that no longer exists.
+  const ofPipeline = (facts.pipeline?.findings ?? []).filter(({ id }) => id !== "cluster-creation-allowed");
   const others = [
     ...diskFindings(facts),
     ...replicaFindings(facts),
