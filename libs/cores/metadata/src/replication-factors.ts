@@ -45,7 +45,7 @@ export function earlierTopicsLackingReplicas(image: MetadataImage): TopicImage[]
   return ids.flatMap((id) => image.topicsById.get(id) ?? []).filter((topic) => replicationFactorOf(topic) < wanted);
 }
 
-/** The other `replicas` on a broker's machine. Brokers without an RPC listener run in one process. */
+/** The other `replicas` that advertise a broker's host. Brokers without an RPC listener run in one process. */
 export function colocatedWith(image: MetadataImage, nodeId: NodeId, replicas: readonly NodeId[]): readonly NodeId[] {
   const machineOf = (id: NodeId) => image.brokers.get(id)?.endpoints.get("RPC")?.host;
   const colocated = replicas.filter((id) => id !== nodeId && machineOf(id) === machineOf(nodeId));

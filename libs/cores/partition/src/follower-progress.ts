@@ -14,6 +14,8 @@ export interface FollowerProgress {
   /** Whether it may be in the ISR: it is unfenced, not shutting down, and its node epoch is current (KIP-841, KIP-903). */
   eligible: boolean;
   hasFullDisk: boolean;
+  /** Whether it runs on the leader's kernel. False before its first fetch, until which nothing is committed with it in the ISR. */
+  sharesKernel: boolean;
   /** The last time (ms) at which it had everything that the leader had. */
   lastCaughtUpMs: number;
   lastFetchMs: number;
@@ -31,6 +33,8 @@ export interface FollowerFetch {
   logStartOffset: number;
   nodeEpoch: number;
   eligible: boolean;
+  /** The follower has reported the leader's own boot id. */
+  sharesKernel?: boolean;
 }
 
 /**
@@ -45,6 +49,7 @@ export function newFollower(replicaId: NodeId, inSync: boolean, nowMs: number): 
     nodeEpoch: -1,
     eligible: false,
     hasFullDisk: false,
+    sharesKernel: false,
     lastCaughtUpMs: inSync ? nowMs : -Infinity,
     lastFetchMs: -Infinity,
     leaderEndAtLastFetch: -1,
@@ -54,7 +59,7 @@ export function newFollower(replicaId: NodeId, inSync: boolean, nowMs: number): 
 /** Records a fetch. Source: kafka.cluster.Replica.updateFetchStateOrThrow. */
 export function onFetch(
   follower: FollowerProgress,
-  fetch: { fetchOffset: number; logStartOffset: number; nodeEpoch: number; eligible: boolean },
+  fetch: Omit<FollowerFetch, "replicaId">,
   leaderEnd: number,
   nowMs: number,
 ): void {
@@ -66,6 +71,7 @@ export function onFetch(
   follower.logStartOffset = fetch.logStartOffset;
   follower.nodeEpoch = fetch.nodeEpoch;
   follower.eligible = fetch.eligible;
+  follower.sharesKernel = fetch.sharesKernel === true;
   follower.lastFetchMs = nowMs;
   follower.leaderEndAtLastFetch = leaderEnd;
 }

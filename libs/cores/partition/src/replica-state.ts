@@ -86,7 +86,7 @@ export interface Assignment {
   isr: readonly NodeId[];
   /** The members of `replicas` that a reassignment is adding. */
   adding?: readonly NodeId[];
-  /** The other replicas on this replica's machine, which lose power together with it. */
+  /** The other replicas that advertise this replica's host, and so lose power together with it. */
   colocated?: readonly NodeId[];
   /** The leader has to report its recovery, also if its ISR stays as it is. */
   isRecovering?: boolean;

@@ -19,7 +19,7 @@ export abstract class ReplicaView {
   protected assigned: readonly NodeId[] = [];
   /** The number of replicas that a reassignment is adding. */
   protected addingCount = 0;
-  /** The other replicas on this replica's machine. */
+  /** The other replicas that advertise this replica's host. */
   protected colocated: readonly NodeId[] = [];
   /** The last high watermark that a follower has received from the leader. */
   protected leaderHighWatermark = -1;
@@ -96,8 +96,9 @@ export abstract class ReplicaView {
   get isAlone(): boolean {
     const state = this.current;
     if (state.role !== "leader" || this.settings.syncsWhenAlone !== true) return false;
-    if (state.inSync.isr.size > this.colocated.length + 1) return false;
-    for (const id of state.inSync.isr) if (id !== this.nodeId && !this.colocated.includes(id)) return false;
+    for (const id of state.inSync.isr) {
+      if (id !== this.nodeId && !this.colocated.includes(id) && !state.followers.get(id)?.sharesKernel) return false;
+    }
     return true;
   }
   get isUnderMinIsr(): boolean {

@@ -37,9 +37,9 @@ function leaderOf(assigned: Partial<Assignment>, syncsWhenAlone = true) {
       if (decision.kind === "write") replica.onWritten(replica.assignedEndOffset, 70, 0);
       return decision;
     },
-    copyTo(replicaId: number) {
+    copyTo(replicaId: number, sharesKernel?: boolean) {
       const fetch = { replicaId, nodeEpoch: 1, fetchOffset: replica.logEndOffset, logStartOffset: 0, eligible: true };
-      replica.onFollowerFetch(fetch, 0);
+      replica.onFollowerFetch({ ...fetch, sharesKernel }, 0);
     },
     /** The acknowledgements since the last call, and whether a sync is requested. */
     outcome() {
@@ -85,6 +85,21 @@ it("replicas on the leader's machine do not replace the sync", () => {
   expect(outcome()).toEqual({ acknowledged: 0, syncDue: false });
   assign({ isr: [1, 2] });
   expect(outcome()).toEqual({ acknowledged: 0, syncDue: true });
+});
+
+it("acknowledges nothing before a follower has reported its kernel, and syncs while that is the leader's", () => {
+  const { replica, write, copyTo, outcome } = leaderOf({ replicas: [1, 2], isr: [1, 2] });
+  write();
+  expect(outcome()).toEqual({ acknowledged: 0, syncDue: false });
+  copyTo(2, true);
+  expect(outcome()).toEqual({ acknowledged: 0, syncDue: true });
+  replica.onSynced(1, 0);
+  expect(outcome()).toEqual({ acknowledged: 1, syncDue: false });
+  // The follower has moved to another machine.
+  copyTo(2, false);
+  write();
+  copyTo(2, false);
+  expect(outcome()).toEqual({ acknowledged: 1, syncDue: false });
 });
 
 it("the last of three replicas rejects acks=all, and syncs what it has", () => {

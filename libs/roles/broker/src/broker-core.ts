@@ -1,4 +1,5 @@
 import type { Clock, NodeId } from "@moldau/base";
+import type { Kernel } from "@moldau/contracts";
 import type { Disk } from "@moldau/disk";
 import type { ResponseMemory } from "@moldau/fetch";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
@@ -24,6 +25,8 @@ export interface BrokerCore {
   readonly nodeId: NodeId;
   readonly clock: Clock;
   readonly disk: Disk;
+  /** Undefined if the operating system has no boot id. */
+  readonly kernel: Kernel | undefined;
   readonly observer: MetadataObserver;
   readonly partitions: Partitions;
   readonly store: LogStore;
@@ -51,4 +54,9 @@ export interface BrokerCore {
   readonly schemaTopic: string;
   /** `replica.selector.class` names the rack-aware selector: consumers are sent to a replica in their rack (KIP-392). */
   readonly readsFromClosest: boolean;
+}
+
+/** Whether a follower runs on this broker's kernel, as containers of one host do, whatever their host names. */
+export function sharesKernel({ kernel }: BrokerCore, follower: { kernel?: Kernel | undefined }): boolean {
+  return kernel !== undefined && follower.kernel?.bootId === kernel.bootId;
 }

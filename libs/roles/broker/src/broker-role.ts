@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { BrokerDefinition } from "@moldau/contracts";
+import { BrokerDefinition, type Kernel } from "@moldau/contracts";
 import { ResponseMemory } from "@moldau/fetch";
 import {
   markOriginalDisks,
@@ -98,6 +98,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
   let facts = await inspectDirectories(disk, directories);
   // If the configuration names another cluster than the directory does, opening the directory reports it.
   const clusterId = config.string("moldau.cluster.id") || facts.clusterId || (await joinedClusterId(context));
+  const bootId = await disk.bootId();
   const timers = new TimerWheel(clock);
   const partitions = new Partitions(observer, timers);
   const metrics = brokerMetrics(telemetry.metrics);
@@ -132,6 +133,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
   });
   const registration = register(context, { store, partitions, applied }, clusterId, facts);
   const parts = createParts(context, {
+    kernel: bootId === "" ? undefined : { bootId },
     store,
     registration,
     partitions,
@@ -199,6 +201,7 @@ async function startBroker(context: RoleContext<"broker">, tieringOptions: Tieri
 
 /** The components that exist as soon as the logs are open. `createParts` builds the others from them. */
 interface BrokerBase {
+  kernel: Kernel | undefined;
   store: LogStore;
   registration: NodeRegistration;
   partitions: Partitions;
@@ -315,6 +318,7 @@ function createParts(context: RoleContext<"broker">, base: BrokerBase): BrokerPa
   const moves = new DirectoryMoves(context, store, partitions, assignments);
   const throttles = new ReplicationThrottles(context);
   const fetchers = new ReplicaFetchers(context, {
+    kernel: base.kernel,
     registration,
     fsync: isFsync(context.config),
     throttles,
@@ -370,6 +374,7 @@ function createCore(context: RoleContext<"broker">, parts: BrokerParts): BrokerC
     nodeId,
     clock,
     disk,
+    kernel: parts.kernel,
     observer,
     partitions,
     store,

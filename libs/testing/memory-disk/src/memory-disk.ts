@@ -51,6 +51,8 @@ export class MemoryDisk implements Disk {
   isAtOnce: () => boolean = () => false;
   /** A write that would make all files larger than this fails with ENOSPC. */
   totalBytes = UNLIMITED_BYTES;
+  /** Part of the boot id. Disks of different machines need different names, or their brokers count as sharing a kernel. */
+  machine = "boot";
   #boots = 1;
   #copies = 0;
   readonly counts = new Map<DiskOperation, number>();
@@ -78,6 +80,7 @@ export class MemoryDisk implements Disk {
     const next = new MemoryDisk({ system: this.system });
     next.totalBytes = this.totalBytes;
     next.#boots = survival === "process" ? this.#boots : this.#boots + 1;
+    next.machine = this.machine;
     next.#copies = this.#copies;
     const survivors = new Map<MemoryFile, MemoryFile>();
     const survive = (file: MemoryFile): MemoryFile => {
@@ -258,7 +261,7 @@ export class MemoryDisk implements Disk {
   }
 
   bootId(): Promise<string> {
-    return Promise.resolve(`boot ${this.#boots}`);
+    return Promise.resolve(`${this.machine} ${this.#boots}`);
   }
 
   /** Always succeeds: a disk in memory belongs to one process. */

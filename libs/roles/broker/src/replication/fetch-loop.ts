@@ -272,6 +272,7 @@ export class FetchLoop {
         isolationLevel: 0,
         partitions,
         rackId: "",
+        kernel: this.#options.kernel,
       },
       {
         traceparent: "",

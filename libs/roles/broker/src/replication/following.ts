@@ -1,3 +1,4 @@
+import type { Kernel } from "@moldau/contracts";
 import type { NodeRegistration, RoleContext } from "@moldau/host";
 import type { BrokerMetrics } from "../broker-metrics";
 import type { HostedPartition } from "../partitions/hosted-partition";
@@ -41,6 +42,8 @@ export interface Following {
 
 /** What all fetch loops and streams of a follower share. */
 export interface FetchOptions {
+  /** Tells a leader whether this broker shares its machine. */
+  kernel: Kernel | undefined;
   context: RoleContext<"broker">;
   registration: NodeRegistration;
   fsync: boolean;

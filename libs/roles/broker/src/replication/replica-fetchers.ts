@@ -13,7 +13,7 @@ export class ReplicaFetchers {
 
   constructor(
     context: RoleContext<"broker">,
-    parts: Pick<FetchOptions, "registration" | "fsync" | "throttles" | "setAside" | "metrics" | "tiering">,
+    parts: Pick<FetchOptions, "kernel" | "registration" | "fsync" | "throttles" | "setAside" | "metrics" | "tiering">,
   ) {
     const { config } = context;
     const settings = {

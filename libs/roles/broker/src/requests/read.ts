@@ -20,7 +20,7 @@ import { StorageError } from "@moldau/segment-store";
 import { startChildSpan } from "@moldau/telemetry";
 import { readWithoutSeals } from "../mirroring/read-without-seals";
 import { leaderHint } from "./leader-hint";
-import type { BrokerCore } from "../broker-core";
+import { type BrokerCore, sharesKernel } from "../broker-core";
 import { endOfEpochIn, isStillToCopy } from "../mirroring/local-access";
 import type { HostedPartition } from "../partitions/hosted-partition";
 import { readLog } from "../partitions/read-log";
@@ -336,7 +336,14 @@ function noteFollower(one: PartitionRead): StepResult {
   const node = core.observer.image.brokers.get(replicaId);
   const eligible = isActive(node) && node?.epoch === replicaEpoch;
   const { fetchOffset, logStartOffset } = asked;
-  const fetch = { replicaId, fetchOffset, logStartOffset, nodeEpoch: replicaEpoch, eligible };
+  const fetch = {
+    replicaId,
+    fetchOffset,
+    logStartOffset,
+    nodeEpoch: replicaEpoch,
+    eligible,
+    sharesKernel: sharesKernel(core, request),
+  };
   const isFirstFetch = !replica.hasFetched(replicaId);
   const refused = replica.onFollowerFetch(fetch, core.clock.nowMs());
   if (refused !== KafkaError.NONE) return reject(one, refused);

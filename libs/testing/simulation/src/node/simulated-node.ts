@@ -143,6 +143,7 @@ export class SimulatedNode {
 
   #useDisk(process: SimulatedProcess): void {
     const { time, random } = this.around;
+    this.disk.machine = `node-${this.nodeId}`;
     this.disk.latency = () => {
       const { latencyMinMs, latencyMaxMs } = this.trouble;
       const tookMs = latencyMinMs + random.next() * (latencyMaxMs - latencyMinMs);

@@ -1,7 +1,7 @@
 // Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
 import type { EmbeddedSizes, TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, FollowedPartition, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
-import type { Confinement, Frame, KafkaAnswer, KafkaCall, Parcel, SampledRecord, SampledRecords } from "./moldau/v1/common";
+import type { Confinement, Frame, KafkaAnswer, KafkaCall, Kernel, Parcel, SampledRecord, SampledRecords } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
 import type { AcquiredRange, ReclaimedJob, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
@@ -335,6 +335,7 @@ function sizeReadRequest(message: ReadRequest, sizes: EmbeddedSizes): number {
     optionalFieldSize(message.omitsSeals === undefined ? undefined : Number(message.omitsSeals)) +
     optionalFieldSize(message.isForCache === undefined ? undefined : Number(message.isForCache), 2);
   for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeReadPartition(item)));
+  if (message.kernel !== undefined) size += 1 + delimitedSize(sizes.set(sizes.reserve(), sizeKernel(message.kernel)));
   return size;
 }
 
@@ -353,6 +354,11 @@ function writeReadRequest(message: ReadRequest, target: Buffer, position: number
   position = writeStringField(target, position, 0x42, message.rackId);
   position = writeOptionalField(target, position, 0x78, message.omitsSeals === undefined ? undefined : Number(message.omitsSeals));
   position = writeOptionalField(target, position, 0x80, message.isForCache === undefined ? undefined : Number(message.isForCache));
+  if (message.kernel !== undefined) {
+    position = writeVarint(target, position, 0x8a);
+    position = writeVarint(target, position, sizes.next());
+    position = writeKernel(message.kernel, target, position);
+  }
   return position;
 }
 
@@ -368,6 +374,7 @@ function readReadRequest(reader: WireReader): ReadRequest {
     rackId: "",
     omitsSeals: undefined,
     isForCache: undefined,
+    kernel: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.replicaId = reader.int32();
@@ -384,6 +391,11 @@ function readReadRequest(reader: WireReader): ReadRequest {
     else if (tag === 0x42) message.rackId = reader.string();
     else if (tag === 0x78) message.omitsSeals = reader.bool();
     else if (tag === 0x80) message.isForCache = reader.bool();
+    else if (tag === 0x8a) {
+      const outer = reader.enter();
+      message.kernel = readKernel(reader);
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;
@@ -436,6 +448,26 @@ function readReadPartition(reader: WireReader): ReadPartition {
     else if (tag === 0x38) message.maxBytes = reader.int32();
     else if (tag === 0x40) message.highWatermark = reader.int64();
     else if (tag === 0x48) message.endOffset = reader.int64();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeKernel(message: Kernel): number {
+  return stringFieldSize(message.bootId);
+}
+
+function writeKernel(message: Kernel, target: Buffer, position: number): number {
+  position = writeStringField(target, position, 0x0a, message.bootId);
+  return position;
+}
+
+function readKernel(reader: WireReader): Kernel {
+  const message: Kernel = {
+    bootId: "",
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x0a) message.bootId = reader.string();
     else reader.skip(tag);
   }
   return message;
@@ -1352,6 +1384,7 @@ function sizeFollowerReport(message: FollowerReport, sizes: EmbeddedSizes): numb
     numberFieldSize(message.releasedBytes);
   for (const item of message.joined) size += delimitedSize(sizes.set(sizes.reserve(), sizeJoinedPartition(item)));
   for (const item of message.progress) size += delimitedSize(sizes.set(sizes.reserve(), sizePartitionProgress(item)));
+  if (message.kernel !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeKernel(message.kernel)));
   return size;
 }
 
@@ -1368,6 +1401,11 @@ function writeFollowerReport(message: FollowerReport, target: Buffer, position: 
     position = writeVarint(target, position + 1, sizes.next());
     position = writePartitionProgress(item, target, position);
   }
+  if (message.kernel !== undefined) {
+    position = writeVarint(target, position, 0x2a);
+    position = writeVarint(target, position, sizes.next());
+    position = writeKernel(message.kernel, target, position);
+  }
   return position;
 }
 
@@ -1377,6 +1415,7 @@ function readFollowerReport(reader: WireReader): FollowerReport {
     releasedBytes: 0,
     joined: [],
     progress: [],
+    kernel: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.replicaEpoch = reader.int64();
@@ -1389,6 +1428,11 @@ function readFollowerReport(reader: WireReader): FollowerReport {
     else if (tag === 0x22) {
       const outer = reader.enter();
       message.progress.push(readPartitionProgress(reader));
+      reader.leave(outer);
+    }
+    else if (tag === 0x2a) {
+      const outer = reader.enter();
+      message.kernel = readKernel(reader);
       reader.leave(outer);
     }
     else reader.skip(tag);

@@ -242,7 +242,8 @@ export class StreamFromLeader {
       progress.push(replica.progress());
     }
     const replicaEpoch = this.#options.registration.nodeEpoch;
-    const report = { replicaEpoch, releasedBytes: this.#released.bytes, joined: this.#joined, progress };
+    const kernel = this.#joined.length > 0 ? this.#options.kernel : undefined;
+    const report = { replicaEpoch, releasedBytes: this.#released.bytes, joined: this.#joined, progress, kernel };
     this.#joined = [];
     this.#queued = [];
     if (this.#connection.at === "open") this.#connection.sender.send([codecs.FollowerReport.encode(report)]);

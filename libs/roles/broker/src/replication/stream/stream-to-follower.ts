@@ -4,7 +4,7 @@ import { isActive } from "@moldau/metadata";
 import { StreamWindow } from "@moldau/partition";
 import { CoalescedWrite, type StreamReceiver, type StreamSender } from "@moldau/rpc";
 import { Semaphore } from "@moldau/timers";
-import type { BrokerCore } from "../../broker-core";
+import { type BrokerCore, sharesKernel } from "../../broker-core";
 import { endOfEpochIn } from "../../mirroring/local-access";
 import type { PushedBatch } from "./pushed-batch";
 import { emptyEntry, type PushQueue, StreamedReplica } from "./streamed-replica";
@@ -59,7 +59,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     }
     release();
     this.#window.release(report.releasedBytes);
-    for (const joined of report.joined) this.#join(joined, report.replicaEpoch);
+    for (const joined of report.joined) this.#join(joined, report);
     const nowMs = this.#core.clock.nowMs();
     for (const progress of report.progress) this.#replicas.get(progress.handle)?.onProgress(progress, nowMs);
   }
@@ -103,7 +103,8 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
     for (const batch of borrowed) batch.giveBack();
   }
 
-  #join(joined: JoinedPartition, nodeEpoch: number): void {
+  #join(joined: JoinedPartition, report: FollowerReport): void {
+    const nodeEpoch = report.replicaEpoch;
     const { partitions, observer, clock } = this.#core;
     const { handle } = joined;
     if (this.#replicas.has(handle)) return this.#sender.close(`the follower used handle ${handle} twice`);
@@ -116,6 +117,7 @@ export class StreamToFollower implements StreamReceiver, PushQueue {
       logStartOffset: joined.logStartOffset,
       nodeEpoch,
       eligible: isActive(node) && node?.epoch === nodeEpoch,
+      sharesKernel: sharesKernel(this.#core, report),
     };
     const { leaderEpoch, lastFetchedEpoch } = joined;
     const epochEnd = endOfEpochIn(hosted, lastFetchedEpoch);

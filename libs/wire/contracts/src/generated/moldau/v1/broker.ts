@@ -6,7 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { Frame, SampledRecords, TopicPartitionRef, WriteMarkersReply, WriteMarkersRequest } from "./common";
+import { Frame, Kernel, SampledRecords, TopicPartitionRef, WriteMarkersReply, WriteMarkersRequest } from "./common";
 import {
   DescribeSharePartitionsReply,
   DescribeSharePartitionsRequest,
@@ -99,7 +99,11 @@ export interface ReadRequest {
     | boolean
     | undefined;
   /** The gateway reads for its cache, and reports in SubscribeRequest what its consumers receive. */
-  isForCache?: boolean | undefined;
+  isForCache?:
+    | boolean
+    | undefined;
+  /** Sent only by a follower. */
+  kernel?: Kernel | undefined;
 }
 
 export interface ReadPartition {
@@ -1266,6 +1270,7 @@ function createBaseReadRequest(): ReadRequest {
     rackId: "",
     omitsSeals: undefined,
     isForCache: undefined,
+    kernel: undefined,
   };
 }
 
@@ -1300,6 +1305,9 @@ export const ReadRequest: MessageFns<ReadRequest> = {
     }
     if (message.isForCache !== undefined) {
       writer.uint32(128).bool(message.isForCache);
+    }
+    if (message.kernel !== undefined) {
+      Kernel.encode(message.kernel, writer.uint32(138).fork()).join();
     }
     return writer;
   },
@@ -1395,6 +1403,14 @@ export const ReadRequest: MessageFns<ReadRequest> = {
             }
 
             message.isForCache = reader.bool();
+            continue;
+          }
+          case 17: {
+            if (tag !== 138) {
+              break;
+            }
+
+            message.kernel = Kernel.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -165,6 +165,11 @@ export interface MarkerResult {
   partitions: PartitionResult[];
 }
 
+/** The kernel on which a follower runs; absent if it is unknown. A leader on the same one loses power together with the follower. */
+export interface Kernel {
+  bootId: string;
+}
+
 /** Records that their producers have sampled, in the order of their offsets. */
 export interface SampledRecords {
   records: SampledRecord[];
@@ -1216,6 +1221,52 @@ export const MarkerResult: MessageFns<MarkerResult> = {
             }
 
             message.partitions.push(PartitionResult.decode(reader, reader.uint32()));
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseKernel(): Kernel {
+  return { bootId: "" };
+}
+
+export const Kernel: MessageFns<Kernel> = {
+  encode(message: Kernel, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.bootId !== "") {
+      writer.uint32(10).string(message.bootId);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Kernel {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseKernel();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 10) {
+              break;
+            }
+
+            message.bootId = reader.string();
             continue;
           }
         }

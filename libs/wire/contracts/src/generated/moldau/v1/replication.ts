@@ -6,7 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { SampledRecords } from "./common";
+import { Kernel, SampledRecords } from "./common";
 
 /** From the follower, at most once in each event-loop iteration. The leader applies the lists in the order of their fields. */
 export interface FollowerReport {
@@ -16,6 +16,8 @@ export interface FollowerReport {
   joined: JoinedPartition[];
   /** Only partitions whose offsets have changed. */
   progress: PartitionProgress[];
+  /** Sent only with `joined`. */
+  kernel?: Kernel | undefined;
 }
 
 /** The follower has stopped fetching the partition, and expects pushes from `log_end_offset` on. */
@@ -66,7 +68,7 @@ export interface PushedPartition {
 }
 
 function createBaseFollowerReport(): FollowerReport {
-  return { replicaEpoch: 0, releasedBytes: 0, joined: [], progress: [] };
+  return { replicaEpoch: 0, releasedBytes: 0, joined: [], progress: [], kernel: undefined };
 }
 
 export const FollowerReport: MessageFns<FollowerReport> = {
@@ -82,6 +84,9 @@ export const FollowerReport: MessageFns<FollowerReport> = {
     }
     for (const v of message.progress) {
       PartitionProgress.encode(v!, writer.uint32(34).fork()).join();
+    }
+    if (message.kernel !== undefined) {
+      Kernel.encode(message.kernel, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -129,6 +134,14 @@ export const FollowerReport: MessageFns<FollowerReport> = {
             }
 
             message.progress.push(PartitionProgress.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.kernel = Kernel.decode(reader, reader.uint32());
             continue;
           }
         }
