@@ -259,6 +259,36 @@ test.each([
   await expect(cluster.apply([user])).rejects.toThrow(`topic x: ${keyOf(user)} still uses it`);
 });
 
+const deadLettersIn = (topic: string) => ({ "errors.deadletterqueue.topic.name": topic });
+
+test.each([
+  ["dlq.mail", resource("queue mail")],
+  ["failed", resource("queue mail")],
+  ["failed", resource("group mail", deadLettersIn("failed"))],
+])("the dead-letter topic %s is not pruned while another owner uses it (%#)", async (topic, user) => {
+  const cluster = new MemoryCluster();
+  await cluster.apply([resource(`topic ${topic}`), resource("topic other")], { owner: "a" });
+  await cluster.apply([user], { owner: "b" });
+  cluster.create("group mail", deadLettersIn(topic));
+  await expect(cluster.apply([], { owner: "a" })).rejects.toThrow(
+    `topic ${topic}: ${keyOf(user)} of the owner b still uses it`,
+  );
+  await cluster.apply([resource(`topic ${topic}`)], { owner: "a" });
+  expect(cluster.resources.has("topic other")).toBe(false);
+  await cluster.apply([], { owner: "b" });
+  await cluster.apply([], { owner: "a" });
+  expect(cluster.resources.has(`topic ${topic}`)).toBe(false);
+});
+
+test("a queue's dead-letter topic is pruned only once the files name another one", async () => {
+  const cluster = new MemoryCluster();
+  const queue = resource("queue mail");
+  await cluster.apply([resource("topic dlq.mail"), queue]);
+  await expect(cluster.apply([queue])).rejects.toThrow("topic dlq.mail: queue mail still uses it");
+  await cluster.apply([queue, resource("group mail", deadLettersIn("failed"))]);
+  expect(cluster.resources.has("topic dlq.mail")).toBe(false);
+});
+
 const ACCESS = [
   "user ada (SCRAM-SHA-256)",
   "acl allow User:ada read topic literal x *",

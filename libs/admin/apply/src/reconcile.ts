@@ -4,6 +4,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, countText, KafkaError, timerMs } from "@moldau/base";
 import { forEachLimited } from "@moldau/timers";
+import { deadLetterTopicsInUse } from "./cluster/dead-letter-topics";
 import { REQUESTS_AT_ONCE, ignoring, type Target } from "./cluster/driver";
 import { ACCESS_TYPES, attachedTo } from "./planner/extras";
 import { type Plan, plan, type PlanInput, stageOf, undeclaredOf } from "./planner/plan";
@@ -31,9 +32,10 @@ export type PlanOptions = Pick<
 export async function planChanges(declared: readonly Resource[], target: Target, options: PlanOptions): Promise<Plan> {
   const input = { ...options, declared, ownerships: await target.ownerships.read() };
   const attached = await findAttached(input, target);
+  const pruned = options.prune ? undeclaredOf(input) : [];
   const subjects: (ResourceName & { declared?: Resource })[] = [
     ...declared.filter(({ isUnmanaged }) => !isUnmanaged).map((each) => ({ ...each, declared: each })),
-    ...(options.prune ? undeclaredOf(input) : []),
+    ...pruned,
     ...(options.exact ? attached : []),
   ];
   const observed = new Map<string, Observed>();
@@ -48,7 +50,9 @@ export async function planChanges(declared: readonly Resource[], target: Target,
     if (found) observed.set(keyOf(subject), found);
     if (found?.warning) options.warn(about(subject, found.warning));
   });
-  const result = plan({ ...input, attached, observed });
+  const prunesTopics = pruned.some(({ type }) => type === "topic");
+  const deadLetterTopics = prunesTopics ? await deadLetterTopicsInUse(input, target.drivers.group) : undefined;
+  const result = plan({ ...input, attached, observed, deadLetterTopics });
   const changes = result.changes.filter((change) => !unread.has(keyOf(change)));
   for (const change of changes) if (change.warning) options.warn(about(change, change.warning));
   return { ...result, changes };

@@ -30,6 +30,8 @@ export interface PlanInput {
   readonly paused?: readonly string[];
   /** The credentials, quotas and ACLs without an owner that belong to declared resources. */
   readonly attached?: readonly ResourceName[];
+  /** Why each dead-letter topic of a declared queue or group cannot be deleted. */
+  readonly deadLetterTopics?: ReadonlyMap<string, string> | undefined;
   /** Also removes the extras: settings and access that the files do not declare (see extras.ts). */
   readonly exact?: boolean | undefined;
   readonly prune?: boolean | undefined;
@@ -62,7 +64,7 @@ export function plan(input: PlanInput): Plan {
   const undeclared = undeclaredOf(input);
   const managed = input.declared.filter(({ isUnmanaged }) => !isUnmanaged);
   const writes = managed.flatMap((resource) => writeOf(resource, input) ?? []);
-  const inUse = topicsInUse(input.declared);
+  const inUse = new Map([...topicsInUse(input.declared), ...(input.deadLetterTopics ?? [])]);
   // An attached resource is removed as if the owner had applied all of it.
   const unowned = attached.map((each) => ({
     ...each,
