@@ -173,6 +173,7 @@ const calls: { [Name in CallName]?: (aim: Aim) => CallRequest<Name>[] } = {
   rebalances: () => [true],
   formerTopicIds: () => [true],
   deduplication: () => [true],
+  growing: () => [true],
   missingTopics: () => [true],
   acceptDataLoss: () => [true],
   policyWarnings: () => [true],

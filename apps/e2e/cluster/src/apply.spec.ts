@@ -13,7 +13,12 @@ test("the testkit applies files, also after a reset, and diff compares the clust
     promisify(execFile)(process.execPath, [join(root, "apps/cli/bin/moldau.cjs"), ...args], { env });
   try {
     await cluster.reset();
+    await moldau("topic", "create", "automatic");
+    await moldau("topic", "create", "explicit", "-r", "1");
     const { stdout } = await moldau("export");
+    // Only the second topic keeps one replica when brokers join.
+    expect(stdout).toMatch(/name: automatic\nspec:\n {2}partitions: \d+\n(?! {2}replicas)/);
+    expect(stdout).toMatch(/name: explicit\nspec:\n {2}partitions: \d+\n {2}replicas: 1\n/);
     expect(stdout).toMatch(/KafkaQueue[^]*attempts: 8[^]*KafkaGroup[^]*KafkaUser[^]*KafkaQuota/);
     expect(stdout).not.toContain(readFileSync(join(cluster.dataDir, "secrets/billing/password"), "utf8"));
     const file = join(cluster.dataDir, "export.yaml");

@@ -68,6 +68,7 @@ export async function runExport(session: Session, words: readonly string[], flag
       }
     }
     if (isWanted("user") || isWanted("acl")) found = await withoutBlockedUsers(found, connection.admin);
+    if (found.some(({ type }) => type === "topic")) found = await withoutAutomaticReplicas(found, connection.admin);
   } finally {
     await connection.close();
   }
@@ -114,6 +115,16 @@ async function omissionWarning(
   const isAbsent = !addresses.services[service] || statusOf(error) === NO_RESPONSE;
   if (!isAbsent) return undefined;
   return `the type ${type} is left out, because no ${SERVICE_TITLES[service]} was found; ${addresses.remedy(service)}`;
+}
+
+/** Omits `replicas` where the number follows the brokers. A file with today's number would later remove the added replicas. */
+async function withoutAutomaticReplicas(found: readonly Found[], admin: Admin): Promise<Found[]> {
+  const growing = new Set(await admin.listGrowingTopics());
+  return found.map((each) => {
+    if (each.type !== "topic" || !growing.has(each.name)) return each;
+    const { replicas: _replicas, ...fields } = each.fields;
+    return { ...each, fields };
+  });
 }
 
 /**

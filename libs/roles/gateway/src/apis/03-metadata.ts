@@ -13,6 +13,7 @@ import {
   ConfigResourceType,
   formerIdsOf,
   GROUP_METADATA_TOPIC,
+  isGrowing,
   isInternalTopic,
   type MetadataImage,
   type TopicImage,
@@ -73,9 +74,10 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
   const mayDescribe = (name: string) => mayUse(call, gateway, DESCRIBE, name);
   // The encoded description of each topic is cached.
   const encoded = encodedTopicsFor(call, image);
-  // Moldau's own client requests these two tagged fields of each topic.
+  // Moldau's own client requests these tagged fields of each topic.
   const wantsFormerIds = receiveCall("formerTopicIds", request.unknownTags)?.request;
   const wantsDeduplication = receiveCall("deduplication", request.unknownTags)?.request;
+  const wantsGrowing = receiveCall("growing", request.unknownTags)?.request;
   const describe = (topic: TopicImage) => {
     const operations = operationsOn(topic.name);
     const description = () => describeTopic({ image, endpoints, substitutes }, topic, operations);
@@ -83,6 +85,7 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
     const period = wantsDeduplication && image.configs(ConfigResourceType.TOPIC, topic.name).get(DEDUPLICATION_KEY);
     const unknownTags = formerIds.length > 0 ? [responseTag("formerTopicIds", formerIds)] : [];
     if (period) unknownTags.push(responseTag("deduplication", Number(period)));
+    if (wantsGrowing && isGrowing(image, topic.id)) unknownTags.push(responseTag("growing", true));
     // The cached encodings have the true leaders, and no tags.
     if (substitutes.size === 0 && unknownTags.length === 0) return encoded.of(topic, operations, description);
     return { ...description(), unknownTags };

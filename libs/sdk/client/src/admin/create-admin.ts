@@ -56,7 +56,15 @@ import { checkedAdmin } from "./checked-admin";
 import { policies } from "./policies";
 import { createQueue, groupIdOf, setQueuePaused } from "./queues";
 import { tenantAdmin } from "./tenants";
-import { createPartitions, createTopic, deleteTopic, deleteTopics, describeTopics, listTopics } from "./topics";
+import {
+  createPartitions,
+  createTopic,
+  deleteTopic,
+  deleteTopics,
+  describeTopics,
+  listGrowingTopics,
+  listTopics,
+} from "./topics";
 
 /** Creates an admin client. It connects with the first call; each call retries retriable errors within `timeoutMs`. */
 export const createAdmin: CreateAdmin = (options): Admin =>
@@ -71,6 +79,7 @@ export function adminOf(cluster: Cluster): Admin {
     describeWorkloads: (options) => describeWorkloads(cluster, options),
     changeWorkload: (change) => changeWorkload(cluster, change),
     listTopics: () => listTopics(cluster),
+    listGrowingTopics: () => listGrowingTopics(cluster),
     describeTopics: (names) => describeTopics(cluster, names),
     createTopic: (topic) => createTopic(cluster, topic),
     deleteTopic: (name) => deleteTopic(cluster, name),

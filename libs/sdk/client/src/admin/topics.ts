@@ -1,5 +1,5 @@
 import { entriesOf, KafkaError, DEFAULT_REPLICAS } from "@moldau/base";
-import { readResponseTag } from "@moldau/protocol";
+import { callTag, readResponseTag } from "@moldau/protocol";
 import type { Admin, TopicDescription } from "../api";
 import { calls } from "../calls";
 import { check, refused } from "../client-error";
@@ -15,6 +15,18 @@ export function listTopics(cluster: Cluster): ReturnType<Admin["listTopics"]> {
         name === null ? [] : [{ name, internal: isInternal, partitions: partitions.length }],
       )
       .sort((a, b) => (a.name < b.name ? -1 : 1));
+  });
+}
+
+/** Other Metadata requests omit the tag, because a gateway cannot use its cached encoding of a topic that has one. */
+export function listGrowingTopics(cluster: Cluster): Promise<string[]> {
+  return cluster.retry(async () => {
+    const { topics } = await cluster.askAny(calls.metadata, (version) =>
+      version >= 10 ? { topics: null, unknownTags: [callTag("growing", true)] } : { topics: [] },
+    );
+    return topics
+      .flatMap(({ name, unknownTags }) => (name && readResponseTag("growing", unknownTags) ? name : []))
+      .sort();
   });
 }
 

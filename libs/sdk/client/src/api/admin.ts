@@ -199,6 +199,11 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
   changeWorkload(change: WorkloadChange): Promise<boolean>;
   listTopics(): Promise<{ name: string; internal: boolean; partitions: number }[]>;
   /**
+   * The names of the topics that gain replicas as brokers join, because they were created in a small cluster without a
+   * replication factor. Apache Kafka has none.
+   */
+  listGrowingTopics(): Promise<string[]>;
+  /**
    * Describes the named topics, or all topics if `names` is omitted. Rejects with UNKNOWN_TOPIC_OR_PARTITION if a named
    * topic does not exist.
    */

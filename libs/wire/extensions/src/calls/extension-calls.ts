@@ -97,6 +97,8 @@ export const extensionCalls = {
   formerTopicIds: call<true, string[]>({ carriers: ["Metadata"], tag: 77_024, permission: () => "carrier", ...MARKER }),
   /** Adds `moldau.deduplication.ms` to the topics that have it, so that a producer knows whether its ids take effect. */
   deduplication: call<true, number>({ carriers: ["Metadata"], tag: 77_093, permission: () => "carrier", ...MARKER }),
+  /** Marks the topics whose replication factor follows the number of brokers. */
+  growing: call<true, true>({ carriers: ["Metadata"], tag: 77_094, permission: () => "carrier", ...MARKER }),
   /**
    * The coordinator returns a streams group's missing internal topics, because only gateways may act for a user at the
    * controller, and only they reach a mirror's source. A coordinator of release 0.7 returns them only if the request has the tag.

@@ -44,6 +44,7 @@ export const callRules: { [Name in CallName]?: CallRule<Name> } = {
   rebalances: "unchanged",
   formerTopicIds: "unchanged",
   deduplication: "unchanged",
+  growing: "unchanged",
   missingTopics: "ignored",
   acceptDataLoss: "rejected",
   policyWarnings: {
