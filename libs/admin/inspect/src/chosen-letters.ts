@@ -26,12 +26,8 @@ export async function lettersOfJobs(
     for await (const letter of recordsIn(admin, { topic: topic.name, ...range }, "read_committed")) {
       const { partition, offset, timestampMs, headers } = letter;
       const id = Buffer.from(headers.findLast(({ name }) => name === JOB_ID_HEADER)?.value ?? []).toString();
-      if (
-        !wanted.has(id) ||
-        range.sent.has(offset) ||
-        (groupId !== undefined && deadLetterOrigin(letter)?.groupId !== groupId)
-      )
-        continue;
+      const isOfAnotherGroup = groupId !== undefined && deadLetterOrigin(letter)?.groupId !== groupId;
+      if (!wanted.has(id) || range.sent.has(offset) || isOfAnotherGroup) continue;
       if (timestampMs >= (found.get(id)?.timestampMs ?? -Infinity)) found.set(id, { partition, offset, timestampMs });
     }
   }

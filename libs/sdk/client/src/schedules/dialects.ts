@@ -120,7 +120,8 @@ function fromQuartz(item: string, field: FieldName): string {
   if (from === undefined || from === "L") return item;
   if (step !== undefined && MONTHS.includes(from)) throw ignoredStep(item);
   const [min, max] = BOUNDS[field];
-  if ((from === "" || from === "*") && to === undefined && step !== undefined)
+  const isOpenStart = from === "" || from === "*";
+  if (isOpenStart && to === undefined && step !== undefined)
     return field === "year" ? `${min}-${max}/${step}` : `*/${step}`;
   const [first, last] = [from, to].map((text = "") => MONTHS.indexOf(text) + 1 || Number.parseInt(text));
   if (field === "year" || !(first! > last!)) return withExplicitRange(item, field);

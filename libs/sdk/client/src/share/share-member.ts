@@ -268,7 +268,8 @@ export class ShareMember implements SessionHost {
     const { topics, options } = this;
     const { groupId, offsetReset } = options;
     this.awaitsAdmission = false;
-    const defaults = this.worker ? queueDefaults(groupId) : options.configureGroup === false ? {} : READING_DEFAULTS;
+    const consumerDefaults = options.configureGroup === false ? {} : READING_DEFAULTS;
+    const defaults = this.worker ? queueDefaults(groupId) : consumerDefaults;
     await configureGroup(this.cluster, { groupId, topics, offsetReset, defaults });
     this.configuredTopics = topics;
     this.route();
