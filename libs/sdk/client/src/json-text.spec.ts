@@ -32,9 +32,9 @@ it.each(["0.123456789012345678901", "12345678901234567.89", "1e400", "1e-400"])(
   expect(() => parseJsonText(`{"price":${number}}`)).toThrow('cannot hold the value of "price"');
 });
 
-it("reads each double, as JavaScript and as C print it", () => {
+it("reads each double, as JavaScript and as C print it", async () => {
   const doubles = fc.double({ noNaN: true, noDefaultInfinity: true }).filter((each) => each !== 0);
-  fc.assert(
+  await fc.assert(
     fc.property(doubles, (double) => {
       const texts = [String(double), double.toExponential(), double.toExponential(16)];
       expect(parseJsonText(`[${texts.join()}]`)).toEqual([double, double, double]);

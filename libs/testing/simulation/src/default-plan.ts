@@ -2,7 +2,6 @@
 // number of partitions. They have one, two, three or five brokers, some of which may join after the topics were created.
 import { SeededRandom } from "@moldau/base";
 import type { NodeSpec } from "./node/simulated-node";
-import type { Plan } from "./plan";
 import { drawSchedule, type Fault, type FaultKind } from "./schedule";
 
 const OF_NODE = [
@@ -25,13 +24,24 @@ export interface DefaultsPlan {
   readonly lateBrokers: readonly number[];
 }
 
+/** What the default settings read or replace in a plan. */
+interface Base {
+  readonly seed: number;
+  readonly nodes: readonly NodeSpec[];
+  readonly controllers: readonly number[];
+  readonly producers: Parameters<typeof drawSchedule>[1]["clients"];
+  readonly transactors: readonly unknown[];
+  readonly members: number;
+  readonly chaosMs: number;
+}
+
 /** Even seeds of these profiles have no settings. The other profiles need short timeouts to reach their faults. */
 export function hasDefaultSettings(seed: number, profile: string): boolean {
   return seed % 2 === 0 && ["all", "power", "kill"].includes(profile);
 }
 
 /** Keeps the clients of `base`, and replaces its brokers, settings and faults. */
-export function withDefaultSettings(base: Plan, kinds: readonly FaultKind[]): Plan {
+export function withDefaultSettings<Plan extends Base>(base: Plan, kinds: readonly FaultKind[]): Plan {
   const random = new SeededRandom(base.seed ^ 0x3243f6a8);
   const brokers = Array.from({ length: BROKER_COUNTS[(base.seed / 2) % BROKER_COUNTS.length]! }, (_, i) => i + 1);
   const isOneMachine = brokers.length === 1 || random.chance(0.2);

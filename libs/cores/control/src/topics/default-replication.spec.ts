@@ -75,7 +75,9 @@ describe("the default replication factor", () => {
     world.decide(
       alterPartitionReassignments(world.image, settings, { topics, timeoutMs: 0, allowReplicationFactorChange: true }),
     );
-    world.decide(deleteTopics(world.image, settings, { topics: [], topicNames: ["deleted"], timeoutMs: 0 }, world.admit));
+    world.decide(
+      deleteTopics(world.image, settings, { topics: [], topicNames: ["deleted"], timeoutMs: 0 }, world.admit),
+    );
     expect(storedDocuments.growingTopic.ids(world.image)).toEqual([]);
   });
 

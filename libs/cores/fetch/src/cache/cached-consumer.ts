@@ -167,12 +167,12 @@ export class CachedConsumer implements PartitionReader, ReadWaiter, Timed {
   #load(wait: Wait, { gaps, sizeBytes, isEnough }: Survey): "nothing" | "pending" | "impossible" {
     if (this.route.isLocal || gaps.some(({ partition }) => partition.lacksMemory)) return "impossible";
     const isWorthIt = ({ partition, fetchOffset }: Gap) =>
-      partition.reads.has(fetchOffset) || this.admission.isShared(partition, fetchOffset);
+      SharedRead.at(partition, fetchOffset) !== undefined || this.admission.isShared(partition, fetchOffset);
     if (sizeBytes === 0 && !gaps.some(isWorthIt)) return "impossible";
     const unread: Gap[] = [];
     let isPending = false;
     for (const gap of gaps) {
-      const read = gap.partition.reads.get(gap.fetchOffset);
+      const read = SharedRead.at(gap.partition, gap.fetchOffset);
       if (read === undefined || !(read.waiters.has(this) || read.covers(gap, this.route))) unread.push(gap);
       else if (!isEnough || !read.mayWait) {
         read.waiters.add(this);

@@ -10,7 +10,6 @@ import type { Retention } from "./cache-memory";
 import type { Received } from "./cached-range";
 import { UNUSED_MS } from "./limits";
 import { PartitionRanges } from "./partition-ranges";
-import type { SharedRead } from "./shared-read";
 
 export interface PartitionReader {
   readonly isolation: Isolation;
@@ -40,8 +39,6 @@ type Sharing = { state: "unknown" | "disproved" } | { state: "likely"; untilMs: 
 export class CachedPartition {
   readonly ranges: PartitionRanges;
   readonly readers = new Set<PartitionReader>();
-  /** The reads at the broker that are in flight, by their fetch offset. */
-  readonly reads = new Map<number, SharedRead>();
   /** What consumers have received since the last report to the broker. */
   readonly served = { fetches: 0, sizeBytes: 0 };
   readonly followed: FollowedPartition;

@@ -24,6 +24,13 @@ export interface ReadWaiter {
  * would have requested itself, and outlives that fetch.
  */
 export class SharedRead {
+  static readonly #inFlight = new WeakMap<CachedPartition, Map<number, SharedRead>>();
+
+  /** The read at the broker that is in flight for this offset. */
+  static at(partition: CachedPartition, fetchOffset: number): SharedRead | undefined {
+    return SharedRead.#inFlight.get(partition)?.get(fetchOffset);
+  }
+
   readonly waiters = new Set<ReadWaiter>();
   /** What it has requested of each partition. */
   readonly partitions = new Map<CachedPartition, ReadPartition & { endOffset: number }>();
@@ -39,7 +46,7 @@ export class SharedRead {
   ) {
     this.#isStable = gaps.every(({ partition, fetchOffset }) => fetchOffset < partition.lastStableOffset);
     for (const { partition, fetchOffset, maxBytes } of gaps) {
-      partition.reads.set(fetchOffset, this);
+      SharedRead.#inFlight.getOrInsertComputed(partition, () => new Map()).set(fetchOffset, this);
       this.partitions.set(partition, {
         topicId: partition.subscribed.topicId,
         partition: partition.subscribed.partition,
@@ -84,7 +91,7 @@ export class SharedRead {
     let i = 0;
     for (const [partition, { fetchOffset }] of this.partitions) {
       const result = results[i++];
-      if (partition.reads.get(fetchOffset) === this) partition.reads.delete(fetchOffset);
+      if (SharedRead.at(partition, fetchOffset) === this) SharedRead.#inFlight.get(partition)!.delete(fetchOffset);
       if (partition.state === "ended") continue;
       partition.lacksMemory ||= !fits;
       const hasRecords = result?.errorCode === KafkaError.NONE && result.preferredReadReplica < 0;

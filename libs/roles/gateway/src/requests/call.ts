@@ -8,7 +8,7 @@ import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
 import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
-import type { FetchingClient } from "../routing/fetch-records";
+import type { FetchingClient } from "../subscriptions/fetching-client";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
 import type { TenantMapping, TenantUser } from "../tenants/tenant-user";
 import type { Fetcher } from "../traces/fetcher";

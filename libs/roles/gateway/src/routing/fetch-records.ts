@@ -3,7 +3,6 @@
 import { FileRange, KafkaError } from "@moldau/base";
 import {
   bytesOfAll,
-  CacheClient,
   type CachedResponse,
   type CacheOutcome,
   type FetchContext,
@@ -18,6 +17,7 @@ import type { Gateway } from "../gateway";
 import { omitsSeals } from "../mirrors/omits-seals";
 import type { Call } from "../requests/call";
 import { BrokerRoute } from "../subscriptions/broker-route";
+import { FetchingClient } from "../subscriptions/fetching-client";
 import type { AwaitedFetch } from "../subscriptions/subscriptions";
 import { readPartitions } from "./partition-reads";
 import { type Consumer, routeRead } from "./read-routes";
@@ -25,14 +25,6 @@ import { type Consumer, routeRead } from "./read-routes";
 /** A read that takes longer is waiting for new records, and will bring few. */
 const BACKLOG_READ_MS = 1_000;
 const EMPTY = { sizeBytes: 0, leavesRecords: false };
-
-/** A connection that has fetched. */
-export class FetchingClient extends CacheClient {
-  /** The route of the fetch with which the cache has admitted it. */
-  route: BrokerRoute | undefined;
-  /** Whether its previous read at the brokers has reached the ends of its partitions. */
-  isCaughtUp = false;
-}
 
 /** A decoded Fetch request. */
 export interface Fetch {

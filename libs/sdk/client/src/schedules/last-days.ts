@@ -1,7 +1,7 @@
 // Days that count from the end of the month, such as `L-2` and `L-2W`, which croner lacks. Each stands for one day in the months of
 // each length.
 import { standardZone, timeIn } from "./clock-changes";
-import type { NextOccurrence, Timing } from "./occurrences";
+import type { NextOccurrence } from "./next-occurrence";
 
 const MONTH_LENGTHS = [28, 29, 30, 31];
 const OFFSET = /^L-(\d+)(W?)$/i;
@@ -13,7 +13,7 @@ const YEARS_SEARCHED = 41;
  * @throws Error if an offset is not within a month
  */
 export function withLastDays(
-  { cron, timeZone }: Omit<Timing, "missed">,
+  { cron, timeZone }: { readonly cron: string; readonly timeZone: string },
   parse: (cron: string) => NextOccurrence,
 ): NextOccurrence {
   const fields = cron.trim().split(/\s+/);

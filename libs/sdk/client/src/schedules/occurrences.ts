@@ -4,9 +4,7 @@ import type * as croner from "croner";
 import type { ScheduleOptions } from "../api";
 import { changesThatSkip } from "./clock-changes";
 import { withLastDays } from "./last-days";
-
-/** The first occurrence after a time; Infinity if there is none. Unit: ms since the epoch. */
-export type NextOccurrence = (afterMs: number) => number;
+import type { NextOccurrence } from "./next-occurrence";
 
 export interface Timing {
   readonly cron: string;
