@@ -1,6 +1,7 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { eventually } from "@moldau/e2e-support";
 import { argumentsOf, check, describeUnless } from "../../support/suites";
 import { dashboards } from "./dashboards";
 import { foreignQueries } from "./foreign-dashboard";
@@ -37,7 +38,10 @@ describeWith("prometheus")("a cluster under load", () => {
 
   for (const { title, rows } of Object.values(dashboards)) {
     test.each(Object.values(rows).flat())(`fills ${title} / $title`, async ({ queries }) => {
-      expect(await withoutSeries(Object.values(queries).map(withAnyVariable))).toEqual([]);
+      // A rate needs two scrapes after the first event, and an upload may come late on a busy machine.
+      await eventually(async () =>
+        expect(await withoutSeries(Object.values(queries).map(withAnyVariable))).toEqual([]),
+      );
     });
   }
 
