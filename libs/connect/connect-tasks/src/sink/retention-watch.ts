@@ -1,5 +1,6 @@
 // A sink may buffer records for a long time, for example to write large files. If the topic's retention deletes such a record
 // first, a crash would lose it. This finds the partitions whose buffered records the sink should write now.
+import { hasCode, KafkaError } from "@moldau/base";
 import type { TopicPartition } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
 import { messageOf, sentence } from "../connector/failures";
@@ -11,7 +12,9 @@ interface Retention {
 }
 
 const REFRESH_MS = 30_000;
-const REFRESH_AFTER_FAILURE_MS = 10 * REFRESH_MS;
+const REFRESH_AFTER_FAILURE_MS = 2_000;
+/** Each denial is written to the audit log. */
+const REFRESH_AFTER_DENIAL_MS = 10 * REFRESH_MS;
 const ASSUMED: Retention = { ms: 86_400_000, bytes: Infinity };
 /** Records that are already old when they arrive may wait this long, so that a backlog does not become tiny files. */
 const BACKLOG_WAIT_MS = 60_000;
@@ -40,21 +43,21 @@ export class RetentionWatch {
     // No further request is sent until this one has ended.
     known.refreshAtMs = Infinity;
     this.topics.set(topic, known);
-    void this.describe(topic).then((retention) => {
+    void this.describe(topic).then(({ retention, refreshMs }) => {
       known.retention = retention ?? known.retention;
-      known.refreshAtMs = performance.now() + (retention ? REFRESH_MS : REFRESH_AFTER_FAILURE_MS);
+      known.refreshAtMs = performance.now() + refreshMs;
     });
     return known.retention;
   }
 
-  private async describe(name: string): Promise<Retention | undefined> {
+  private async describe(name: string): Promise<{ retention?: Retention; refreshMs: number }> {
     const { admin, scope } = this.connector;
     try {
       const entries = await admin.describeConfigs({ type: "topic", name });
       const values = new Map(entries.map(({ name, value }) => [name, value]));
       const deletes = values.get("cleanup.policy")?.includes("delete") ?? true;
       const limit = (key: string) => (deletes && Number(values.get(key)) >= 0 ? Number(values.get(key)) : Infinity);
-      return { ms: limit("retention.ms"), bytes: limit("retention.bytes") };
+      return { retention: { ms: limit("retention.ms"), bytes: limit("retention.bytes") }, refreshMs: REFRESH_MS };
     } catch (error) {
       if (!this.hasReported && !scope.isStopping) {
         scope.log.info(
@@ -62,7 +65,8 @@ export class RetentionWatch {
         );
       }
       this.hasReported = true;
-      return undefined;
+      const isDenied = hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED);
+      return { refreshMs: isDenied ? REFRESH_AFTER_DENIAL_MS : REFRESH_AFTER_FAILURE_MS };
     }
   }
 }
