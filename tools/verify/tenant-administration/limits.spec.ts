@@ -179,6 +179,7 @@ it("restores a tenant's backup, and that of a former cluster, into a tenant", as
   expect(await cluster.moldau("copy", `restore ${own}`)).toMatch(/^0 restored/);
   expect(await cluster.moldau("copy", "config describe group emails")).toMatch("dlq.emails");
 
+  expect(await cluster.moldau("admin", "config set broker all log.retention.bytes=-1")).toMatch(/^0 /);
   expect(await cluster.moldau("admin", `backup ${whole} --topic saved.emails`)).toMatch(/^0 /);
   expect(await cluster.moldau("copy", `restore ${whole} --without acls,quotas`)).toMatch(/^0 [^]*a tenant has none/);
 

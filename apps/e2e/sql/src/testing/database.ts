@@ -5,7 +5,7 @@ import type { Fixture, SqlCaller } from "./fixture";
 export async function committedRecords(fixture: Fixture, topic: string) {
   const options = { bytesMax: 1 << 24, isolation: "read_committed" } as const;
   const at = { topic, partition: 0 };
-  const end = (await fixture.admin.listOffsets([at], "latest", { isolation: options.isolation })).get(`${topic}-0`)!;
+  const end = (await fixture.admin.listOffsets([at], "latest", options)).get(`${topic}-0`)!;
   const texts = [];
   for (let offset = 0; offset < end;) {
     const { records, nextOffset } = await fixture.admin.readRecords({ ...at, offset }, options);

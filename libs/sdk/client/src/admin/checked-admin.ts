@@ -67,10 +67,17 @@ const remedies = {
   config: "use configs",
 };
 
+/** A reader may give `listOffsets` the options of its `readRecords`, so that both have the same isolation. */
+const accepted: Partial<Record<string, string[]>> = { listOffsets: Object.keys(calls.readRecords![1]) };
+
 export function checkedAdmin(admin: Admin): Admin {
   const checked = Object.entries(calls).map(([call, [index, names]]) => {
     const run = admin[call as keyof Admin] as (...args: unknown[]) => Promise<unknown>;
-    const known = { names: Object.keys(names), remedies: call === "createTopic" ? remedies : undefined };
+    const known = {
+      names: Object.keys(names),
+      accepted: accepted[call],
+      remedies: call === "createTopic" ? remedies : undefined,
+    };
     const check = async (...args: unknown[]) => {
       checkOptions(call, args[index], known);
       return run(...args);
