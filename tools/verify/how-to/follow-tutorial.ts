@@ -104,7 +104,7 @@ async function run(command: Command, shell: Shell, page: string): Promise<void> 
 
 /** The records of different partitions arrive in any order. */
 function expectOutput({ line, shown }: Command, { output }: Program): void {
-  for (const lines of line.includes("read_committed") ? shown.map((each) => [each]) : [shown]) {
+  for (const lines of line.includes("moldau consume") ? shown.map((each) => [each]) : [shown]) {
     const missing = missingLine(lines, output);
     assert.equal(missing, undefined, `${line}\ndid not print "${missing}":\n${output}`);
   }
