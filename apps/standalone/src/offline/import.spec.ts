@@ -77,7 +77,7 @@ it("continues from Kafka's data", async () => {
   expect(compacted).toContain("0 59 k3|compacted value 59");
   const trimmed = await records("trimmed");
   expect([trimmed.length, trimmed[0]]).toEqual([27, `0 33 a33|trimmed 33${"y".repeat(20)}`]);
-  expect(await records("txn")).toHaveLength(33);
+  expect(await records("txn", "--isolation", "read_uncommitted")).toHaveLength(33);
   const committed = await records("txn", "--isolation", "read_committed");
   expect(committed).toHaveLength(20);
   expect(committed.filter((line) => /aborted|open/.test(line))).toEqual([]);

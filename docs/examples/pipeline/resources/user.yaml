@@ -23,3 +23,4 @@ spec:
       - { resource: { type: group, name: reminders }, operations: [Read] }
       - { resource: { type: topic, name: analytics-, patternType: prefix }, operations: [All] }
       - { resource: { type: transactionalId, name: analytics-, patternType: prefix }, operations: [Write] }
+      - { resource: { type: transactionalId, name: billing-, patternType: prefix }, operations: [Write] }

@@ -67,12 +67,9 @@ async function upgrade(release: Release): Promise<void> {
   const start = release.kubelet.events.length;
   await replaceEarlierDefinition(release);
   await release.upgrade();
-  // Only the controllers restart, for the init container that formats their volumes.
+  // The last release's chart has other replication settings, and formats no volume, so each pod may restart once.
   const restarts = release.kubelet.events.slice(start);
-  assert.deepEqual(
-    restarts.filter((event) => !event.includes("-controller-")),
-    [],
-  );
+  assert.deepEqual(restarts, [...new Set(restarts)]);
   const values = ["--reset-values", "--values", join(__dirname, "teams-values.yaml")];
   await release.upgrade(...values);
   assert.deepEqual(release.kubelet.events.slice(start), restarts);
