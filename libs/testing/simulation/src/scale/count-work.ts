@@ -25,7 +25,8 @@ type Phase = "create" | "idle" | "writeOne" | "kill" | "restart" | "failover" | 
 export function countWork({ brokers, gateways, partitions, idleMs, config }: Scale): Promise<Record<Phase, Work>> {
   const cluster = new ClientCluster(
     1,
-    { "log.segment.delete.delay.ms": "0", ...config },
+    // These brokers share a host name, so they would sync each write. Brokers on machines of their own do not.
+    { "log.segment.delete.delay.ms": "0", "moldau.durability": "buffer", ...config },
     { controllers: 3, brokers, gateways },
   );
   const { bootstrap, nodes } = cluster;
