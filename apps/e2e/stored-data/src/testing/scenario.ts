@@ -91,7 +91,9 @@ export const OPENINGS: readonly Opening[] = [
       // Without --force, a restore watches the bucket for up to 100 s to see whether its cluster is running.
       const args = ["--restore", "--force"];
       await using cluster = await startCluster(site, { data: "restored", hasBucket: true, saslPort, args });
-      await check("records from the bucket", () => describeRecords(cluster));
+      await check("records from the bucket", async (reported) =>
+        withoutRaisedRetention(await describeRecords(cluster), reported),
+      );
       await check("access", () => describeAccess(cluster));
       await check("logins", () => describeLogins(cluster, saslPort));
     },
