@@ -68,12 +68,19 @@ export function readRecord(record: RecordToSend, memory?: BatchMemory): ReadReco
   return delayMs === undefined || delayMs === 0 ? read : withDelay(read, delayMs);
 }
 
-/** Rejects an unknown field. `enqueue` omits this check, because its callers keep their own state in a record. */
+/** Rejects an unknown field, and ill-formed text. `enqueue` omits this check, because its callers keep their own state in a record. */
 export function checkFields(record: object): void {
   for (const name in record) {
     const problem = KNOWN_FIELDS.has(name) ? undefined : unknownOptionProblem(record, FIELDS);
     if (problem !== undefined) throw invalidRecord(problem, null);
   }
+  checkText((record as RecordToSend | null)?.key, "key");
+  checkText((record as RecordToSend | null)?.value, "value");
+}
+
+function checkText(given: unknown, what: string): void {
+  if (typeof given === "string" && !given.isWellFormed())
+    throw invalidRecord(`${what}: has a lone surrogate, which UTF-8 cannot encode; toWellFormed() replaces it`, given);
 }
 
 function withDelay(read: ReadRecord, given: unknown): ReadRecord {
@@ -146,10 +153,7 @@ export function viewOf(given: unknown): Uint8Array | undefined {
 }
 
 function bytesOf(given: unknown, what: string, memory?: BatchMemory): Uint8Array {
-  if (typeof given === "string") {
-    if (given.isWellFormed()) return bytesOfText(given);
-    throw invalidRecord(`${what}: has a lone surrogate, which UTF-8 cannot encode; toWellFormed() replaces it`, given);
-  }
+  if (typeof given === "string") return bytesOfText(given);
   const view = viewOf(given);
   if (view !== undefined) {
     const copy = memory && isRecycled(view.length) ? memory.take(view.length) : Buffer.allocUnsafe(view.length);
