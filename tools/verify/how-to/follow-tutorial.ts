@@ -9,8 +9,8 @@ import { type Command, missingLine } from "./page";
 import { tutorialSteps } from "./tutorial-steps";
 
 /** These commands depend on work in the background, so a reader may have to repeat them too. */
-const REPEATABLE = /['\n](?:SELECT|DROP DATABASE) |read_committed -e/;
-const ENDLESS = /npx tsx examples|read_committed -f/;
+const REPEATABLE = /['\n](?:SELECT|DROP DATABASE) |moldau consume \S+ -e/;
+const ENDLESS = /npx tsx examples|moldau consume \S+ -f/;
 const PATIENCE = { timeoutMs: 90_000, intervalMs: 250 };
 const PATH = [process.env.PATH, findPostgres()].join(delimiter);
 
