@@ -11,6 +11,7 @@ import { tutorialSteps } from "./tutorial-steps";
 /** These commands depend on work in the background, so a reader may have to repeat them too. */
 const REPEATABLE = /['\n](?:SELECT|DROP DATABASE) |moldau consume \S+ -e/;
 const ENDLESS = /npx tsx examples|moldau consume \S+ -f/;
+const UNORDERED = /moldau consume \S+ -[ef]/;
 const PATIENCE = { timeoutMs: 90_000, intervalMs: 250 };
 const PATH = [process.env.PATH, findPostgres()].join(delimiter);
 
@@ -104,7 +105,7 @@ async function run(command: Command, shell: Shell, page: string): Promise<void> 
 
 /** The records of different partitions arrive in any order. */
 function expectOutput({ line, shown }: Command, { output }: Program): void {
-  for (const lines of line.includes("moldau consume") ? shown.map((each) => [each]) : [shown]) {
+  for (const lines of UNORDERED.test(line) ? shown.map((each) => [each]) : [shown]) {
     const missing = missingLine(lines, output);
     assert.equal(missing, undefined, `${line}\ndid not print "${missing}":\n${output}`);
   }
