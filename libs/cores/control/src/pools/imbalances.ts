@@ -1,16 +1,14 @@
 // Distinguishes a lasting imbalance between gateways, which is worth moving clients for, from the noise of their traffic.
 import type { NodeId } from "@moldau/base";
 
-/**
- * The deviations at which an imbalance begins and continues, as fractions of the mean load. The lower one lets a
- * correction that has begun finish well below the upper one.
- */
-const DEVIATION = { begins: 0.18, continues: 0.12 };
+/** An imbalance begins when a gateway deviates by the smaller of these fractions: of the mean load, or of the peers' whole load. */
+const DEVIATION = { ofMean: 0.18, ofTotal: 0.05 };
+/** It continues down to this part of that deviation, so that a correction finishes well below the point at which it began. */
+const CONTINUES_DOWN_TO = 2 / 3;
 /** The same gateway must deviate in the same direction in this many consecutive windows. */
 const WINDOWS_MIN = 3;
 
-/** Gateways that can take each other's clients. */
-/** `total` is the gateway's load. */
+/** Gateways that can take each other's clients. `total` is a gateway's load. */
 type Peers = readonly { readonly nodeId: NodeId; readonly total: number }[];
 
 /** A gateway has been above (1) or below (-1) the mean in the last `windowCount` windows. The count is 0 if it is close to it. */
@@ -38,13 +36,14 @@ export class Imbalances {
 
 function counted(peers: Peers, before: ReadonlyMap<NodeId, Deviation> | undefined): Map<NodeId, Deviation> {
   const mean = peers.reduce((sum, { total }) => sum + total, 0) / peers.length;
+  const begins = mean * Math.min(DEVIATION.ofMean, DEVIATION.ofTotal * peers.length);
   return new Map(
     peers.map(({ nodeId, total }) => {
       const direction = Math.sign(total - mean);
       const previous = before?.get(nodeId);
       const windows = previous?.direction === direction ? previous.windowCount : 0;
-      const tolerance = windows < WINDOWS_MIN ? DEVIATION.begins : DEVIATION.continues;
-      const deviates = Math.abs(total - mean) > tolerance * mean;
+      const tolerance = windows < WINDOWS_MIN ? begins : CONTINUES_DOWN_TO * begins;
+      const deviates = Math.abs(total - mean) > tolerance;
       return [nodeId, { direction, windowCount: deviates ? windows + 1 : 0 }];
     }),
   );

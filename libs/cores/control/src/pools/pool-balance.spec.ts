@@ -1,5 +1,14 @@
 import { SeededRandom } from "@moldau/base";
-import { anchoredGateway, LOAD_REPORT_INTERVAL_MS, NO_CLIENT_PLAN, poolMarker, routeKey } from "@moldau/metadata";
+import {
+  anchoredGateway,
+  clientPlanOf,
+  clientPlanRecords,
+  applyRecords,
+  LOAD_REPORT_INTERVAL_MS,
+  NO_CLIENT_PLAN,
+  poolMarker,
+  routeKey,
+} from "@moldau/metadata";
 import { imageWith } from "../testing/gateways";
 import { planClients } from "./plan-clients";
 import { PoolBalance } from "./pool-balance";
@@ -176,13 +185,54 @@ it("does not move clients for an imbalance of 7 %, although single reports devia
 });
 
 it.each<[string, (nodeId: number, seconds: number) => number]>([
-  ["a steady imbalance of 17 %", (nodeId) => (nodeId === 0 ? 1.17 : 0.83)],
+  ["a steady imbalance of 9 %", (nodeId) => (nodeId === 0 ? 1.09 : 0.91)],
   ["a burst of half a minute", (nodeId, seconds) => (nodeId === 0 && seconds > 600 && seconds < 630 ? 9 : 1)],
   ["bursts that alternate", (nodeId, seconds) => (seconds > 300 && Math.floor(seconds / 45) % 2 === nodeId ? 3 : 1)],
 ])("does not move clients for %s", (_what, loadOf) => expect(plansOf(2, loadOf)).toEqual([]));
 
-it("moves clients for a steady imbalance of 19 %, so that a pool stays within a fifth of even", () => {
-  expect(plansOf(2, (nodeId) => (nodeId === 0 ? 1.19 : 0.81))).not.toEqual([]);
+it.each([
+  [2, 0.1],
+  [3, 0.15],
+  [6, 0.18],
+])("moves the clients of %i gateways once one deviates by more than %f of the mean", (length, threshold) => {
+  const plansAt = (deviation: number) => plansOf(length, (nodeId) => [1 + deviation, 1 - deviation][nodeId] ?? 1);
+  expect(plansAt(threshold - 0.01)).toEqual([]);
+  expect(plansAt(threshold + 0.01)).not.toEqual([]);
+});
+
+it("gives each gateway its share of 200 clients within 5 % of them, wherever a hash has put them", () => {
+  let unevenAtFirst = 0;
+  for (let seed = 1; seed <= Number(process.env.ASSIGNMENT_SEEDS ?? 42); seed++) {
+    const random = new SeededRandom(seed);
+    const below = (end: number) => Math.floor(end * random.next());
+    const [length, brokers] = [2 + (seed % 7), 1 + (seed % 3)];
+    const counts = Map.groupBy(Array.from({ length: 200 }), () => below(256));
+    const routes = [...counts].flatMap(([share, { length: connections }]) => {
+      const first = below(length);
+      return Array.from({ length: brokers }, (_, i) => {
+        const home = i === 0 ? first : (first + 1 + below(length - 1)) % length;
+        return { share, brokerId: 100 + i, load: connections, connections, home };
+      });
+    });
+    let image = imageWith(...Array.from({ length }, () => ({ markers: [poolMarker("")] })));
+    const reports = () => {
+      const { pins } = clientPlanOf(image, "");
+      const placed = Map.groupBy(routes, (route) => pins[routeKey(route)] ?? route.home);
+      return Array.from({ length }, (_, nodeId) => gateway(nodeId, placed.get(nodeId) ?? []));
+    };
+    const deviation = () => Math.max(...reports().map(({ total }) => Math.abs(total / brokers - 200 / length)));
+    if (deviation() > 10) unevenAtFirst++;
+    const balance = new PoolBalance("");
+    for (let nowMs = 0; nowMs < 30_000; nowMs += LOAD_REPORT_INTERVAL_MS) {
+      for (const load of reports()) {
+        const plan = balance.report(image, load.nodeId, load, nowMs);
+        if (plan)
+          image = applyRecords(image, clientPlanRecords(image, "", plan), { offset: image.offset + 1, epoch: 1 }).image;
+      }
+    }
+    expect({ seed, isEven: deviation() <= 10 }).toEqual({ seed, isEven: true });
+  }
+  expect(unevenAtFirst).toBeGreaterThan(0);
 });
 
 it("moves clients once a large imbalance has lasted, and sooner after a change of the gateways", () => {
@@ -194,6 +244,6 @@ it("moves clients once a large imbalance has lasted, and sooner after a change o
 });
 
 it("finishes a correction below the threshold that began it", () => {
-  const deviationAt = (seconds: number) => (seconds < 25 ? 0.4 : seconds < 40 ? 0.15 : 0.1);
+  const deviationAt = (seconds: number) => (seconds < 25 ? 0.4 : seconds < 40 ? 0.08 : 0.05);
   expect(plansOf(2, (nodeId, seconds) => 1 + (nodeId === 0 ? 1 : -1) * deviationAt(seconds))).toEqual([21, 30, 39]);
 });

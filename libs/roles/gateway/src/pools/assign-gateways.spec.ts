@@ -66,7 +66,7 @@ it("divides the addresses exactly between two gateways, and within 5 % of them a
     if (brokers.length > 1) expect(deviationOf(addressesOf([...brokers, ...gateways]), gateways)).toBeLessThan(0.05);
   }));
 
-// Clients are a random sample of the shares, so no assignment without state can exclude outliers.
+// Clients are a random sample of the shares, so no hash can exclude outliers. The controller corrects them (`PoolBalance`).
 it("gives each gateway its share of the addresses of 200 clients, within 5 % of them in nine of ten pools", () => {
   const deviations: number[] = [];
   forPools(({ brokers, gateways, below }) => {
