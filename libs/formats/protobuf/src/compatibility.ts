@@ -21,6 +21,7 @@ type Finding = Incompatibility<
   | "FIELD_SCALAR_KIND_CHANGED"
   | "FIELD_NAMED_TYPE_CHANGED"
   | "FIELD_NUMERIC_LABEL_CHANGED"
+  | "FIELD_NO_LONGER_REPEATED"
   | "REQUIRED_FIELD_ADDED"
   | "REQUIRED_FIELD_REMOVED"
   | "ONEOF_FIELD_REMOVED"
@@ -150,10 +151,12 @@ class Comparison {
     if (family !== undefined) {
       if (family !== familyOf(reader.type)) return scalarChanged(family);
       const isRelabelled = reader.label && writer.label && reader.label !== writer.label;
-      return isRelabelled && !family.includes("string")
-        ? changed("FIELD_NUMERIC_LABEL_CHANGED", "only strings, bytes and messages can change their label")
-        : [];
+      if (isRelabelled && !family.includes("string"))
+        return changed("FIELD_NUMERIC_LABEL_CHANGED", "only strings, bytes and messages can change their label");
     }
+    if (writer.label === "repeated" && reader.label !== "repeated")
+      return changed("FIELD_NO_LONGER_REPEATED", "a single field loses the values of a list");
+    if (family !== undefined) return [];
     if (localName(reader.type) !== localName(writer.type))
       return changed("FIELD_NAMED_TYPE_CHANGED", "a field keeps its type of message");
     const found = this.importedMessages(reader.type, writer.type);
