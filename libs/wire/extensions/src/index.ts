@@ -9,6 +9,7 @@ export * from "./copy-connectors";
 export * from "./commit-marks";
 export * from "./commit-requests";
 export * from "./connect-records";
+export * from "./former-defaults";
 export * from "./health-checks";
 export * from "./job-queues";
 export * from "./redrive-notes";

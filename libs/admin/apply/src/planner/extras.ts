@@ -1,6 +1,6 @@
 // Finds the extras: the settings, credentials, quotas and ACLs that a declared resource has in the cluster although no file
 // declares them. `moldau apply` warns about them, and removes them with --exact.
-import { COERCION_KEY, convertersOf, isCapture, RAW_ENCODINGS_KEY } from "@moldau/extensions";
+import { COERCION_KEY, convertersOf, formerDefaultsOf, isCapture, RAW_ENCODINGS_KEY } from "@moldau/extensions";
 import { aclOf, credentialOf, entityOf } from "./names";
 import { type Difference, type Observed, type Resource, type ResourceName, STATE } from "./resource";
 import { staysWhenUndeclared, isSame, wantedValue } from "./values";
@@ -20,11 +20,13 @@ export const ACCESS_TYPES = ["user", "quota", "acl"] as const;
  */
 export function extraSettings(declared: Resource, observed: Observed, ownedKeys: readonly string[]): Difference[] {
   const { type, implied, sharedKeys = [] } = declared;
-  // The worker stores the format of a capture, and the keys with which a sink continues its tables and folders.
+  // The worker stores the format of a capture, and the keys with which a connector continues its topics, tables and folders.
   const captureFormat = isCapture(declared.fields) ? Object.keys(convertersOf("avro")) : [];
   const chosenByWorker = type === "connector" ? [...captureFormat, COERCION_KEY, RAW_ENCODINGS_KEY] : [];
+  const formerDefaults = type === "connector" ? formerDefaultsOf(declared.fields) : {};
+  const isFormerDefault = (key: string) => key in formerDefaults && formerDefaults[key] === observed.fields[key];
   return Object.keys({ ...observed.fields, ...implied })
-    .filter((key) => !chosenByWorker.includes(key))
+    .filter((key) => !chosenByWorker.includes(key) && !isFormerDefault(key))
     .filter(
       (key) =>
         !ownedKeys.includes(key) && !sharedKeys.includes(key) && !staysWhenUndeclared(type, key) && key !== STATE,

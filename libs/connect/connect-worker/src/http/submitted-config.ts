@@ -44,7 +44,7 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
     .filter((key) => !(key in completed))
     .map((key) => ({
       key,
-      message: `${key} stays ${config[key]}, so that the sink writes the same values. To change that, set the key.`,
+      message: `${key} stays ${config[key]}, so that the connector writes the same values. To change that, set the key.`,
     }));
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
   problems.push(...removedKeyProblems(herder, given), ...captureProblems(herder, config));

@@ -56,6 +56,28 @@ it.each([
   expect(convertConnector(workerWith(stored), stored).config).toEqual({ ...config, ...added });
 });
 
+describe("former defaults", () => {
+  const mysql = { name, "connector.class": "io.debezium.connector.mysql.MySqlConnector" };
+  const KEY = "enable.time.adjuster";
+
+  it.each([{}, { release: "0.6" }, { release: "0.7" }])("stay with a connector from %j", (origin) => {
+    const converted = convertConnector(workerWith(mysql, origin), mysql);
+    expect(converted.config[KEY]).toBe("true");
+    const next = workerWith(converted.config, converted.release ? { release: converted.release } : {});
+    expect(convertConnector(next, converted.config)).toEqual(converted);
+    // The user's file still lacks the keys.
+    expect(convertConnector(next, mysql)).toEqual(converted);
+    expect(convertConnector(next, { ...mysql, [KEY]: "false" }).config[KEY]).toBe("false");
+  });
+
+  it("do not reach a new connector, or its replacement", () => {
+    const other = { ...mysql, name: "other" };
+    const { config, release } = convertConnector(workerWith(mysql), other);
+    expect(config).toEqual(other);
+    expect(convertConnector(workerWith(mysql, { release: release! }), mysql).config).toEqual(mysql);
+  });
+});
+
 it("keeps a selection that cannot be read", () => {
   const config = selecting("${env:MISSING}");
   expect(convertConnector(workerWith(config, { release: "0.7" }), config)).toEqual({ config, release: "0.7" });

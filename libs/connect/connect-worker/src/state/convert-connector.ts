@@ -1,21 +1,28 @@
 // Converts the stored connectors that select their behavior by a release instead of by keys.
 //
-// The stored data that needs this file: JDBC and file sinks that release 0.4 or earlier created, and connectors with the key
-// `moldau.compatibility`. Their tables and folders have values that only `KEYS_OF_SINKS` continue. The leader writes the converted
-// configuration back. Each worker also converts what it runs, because the leader may be of release 0.7, or may not have written yet.
+// The stored data that needs this file:
+// - Connectors from before release 0.8 keep their encodings with `formerDefaultsOf`. Their records keep naming an earlier release,
+//   so that the keys return when a user sends a file without them.
+// - JDBC and file sinks that release 0.4 or earlier created, and connectors with the key `moldau.compatibility`. Their tables and
+//   folders have values that only `KEYS_OF_SINKS` continue.
+//
+// The leader writes the converted configuration back. Each worker also converts what it runs, because the leader may be of release
+// 0.7, or may not have written yet.
 //
 // A connector's record names its release in a field that Kafka's workers ignore. A record of 0.5 or earlier lacks that field, so
 // the version in the connector's status decides. A converted record names 0.4 until all of the keys are false. That makes a worker
 // of 0.7, which does not know the keys, write the same values, and it keeps the keys when a user sends a file without them.
 import { MOLDAU_VERSION } from "@moldau/base";
 import type { ConfigProblem, Properties } from "@moldau/connect";
-import { COERCION_KEY, RAW_ENCODINGS_KEY } from "@moldau/extensions";
+import { COERCION_KEY, formerDefaultsOf, RAW_ENCODINGS_KEY } from "@moldau/extensions";
 import { resolveConfig, type ResolveOptions } from "../security/resolve-config";
 import type { StoredConnector } from "./config-state";
 import type { WorkerStore } from "./worker-store";
 
 const SELECTOR_KEY = "moldau.compatibility";
 const CURRENT_RELEASE = MOLDAU_VERSION.split(".", 2).join(".");
+/** A record without a release is older still, or Kafka's. */
+const RELEASES_WITH_FORMER_DEFAULTS: ReadonlySet<unknown> = new Set([undefined, "0.3", "0.4", "0.5", "0.6", "0.7"]);
 const RELEASES_WITH_RAW_VALUES: ReadonlySet<unknown> = new Set(["0.3", "0.4"]);
 /** Releases 0.1 to 0.3 all report 0.1.0. */
 const RELEASES_BY_VERSION: ReadonlyMap<unknown, string> = new Map([
@@ -43,8 +50,9 @@ export function convertConnector(
   properties: Properties,
 ): Pick<StoredConnector, "config" | "release"> {
   const stored = store.config.connectors.get(properties.name ?? "");
-  const { [SELECTOR_KEY]: selector = stored?.config[SELECTOR_KEY], ...config } = properties;
-  if (stored === undefined) return { config, release: CURRENT_RELEASE };
+  const { [SELECTOR_KEY]: selector = stored?.config[SELECTOR_KEY], ...given } = properties;
+  if (stored === undefined) return { config: given, release: CURRENT_RELEASE };
+  const config = RELEASES_WITH_FORMER_DEFAULTS.has(stored.release) ? withFormerDefaults(given) : given;
 
   let release = stored.release ?? RELEASES_BY_VERSION.get(store.statuses.connectors.get(stored.name)?.version);
   if (selector !== undefined) {
@@ -54,11 +62,11 @@ export function convertConnector(
     release = resolved.config.properties[SELECTOR_KEY]!.trim();
   }
   const keys = RELEASES_WITH_RAW_VALUES.has(release) ? keysOf(config) : [];
-  if (keys.length === 0) return { config, release: selector === undefined ? stored.release : CURRENT_RELEASE };
+  if (keys.length === 0) return { config, release: selector === undefined ? stored.release : "0.7" };
 
   const kept = Object.fromEntries(keys.map((key) => [key, config[key] ?? stored.config[key] ?? "true"]));
   const hasEnded = Object.values(kept).every((value) => value.trim().toLowerCase() === "false");
-  return { config: { ...config, ...kept }, release: hasEnded ? CURRENT_RELEASE : "0.4" };
+  return { config: { ...config, ...kept }, release: hasEnded ? "0.7" : "0.4" };
 }
 
 /** Rejects the removed key, unless it only repeats a stored configuration that the leader has yet to convert. */
@@ -69,6 +77,11 @@ export function removedKeyProblems({ store }: Worker, given: Properties): Config
   const remedy =
     keys.length === 0 ? "Remove it." : `Replace it with ${keys.map((key) => `${key}=true`).join(" and ")}.`;
   return [{ key: SELECTOR_KEY, message: `${SELECTOR_KEY} no longer exists; see 0.8 in CHANGELOG.md. ${remedy}` }];
+}
+
+function withFormerDefaults(config: Properties): Properties {
+  const lacking = Object.entries(formerDefaultsOf(config)).filter(([key]) => !Object.hasOwn(config, key));
+  return { ...config, ...Object.fromEntries(lacking) };
 }
 
 function keysOf(config: Properties): readonly string[] {
