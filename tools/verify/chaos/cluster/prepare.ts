@@ -141,7 +141,8 @@ export async function prepare(
         disksFail(name) ? failingCalls?.environment() : undefined,
       ].filter((environment) => environment !== undefined);
       const preload = environments.map(({ LD_PRELOAD }) => LD_PRELOAD).join(":");
-      return preload === "" ? {} : Object.assign({}, ...environments, { LD_PRELOAD: preload });
+      const libraries = preload === "" ? {} : Object.assign({}, ...environments, { LD_PRELOAD: preload });
+      return { ...libraries, ...disks.get(name)?.environment };
     },
     diskOf: (name) => disks.get(name),
     brokers: options.brokers,

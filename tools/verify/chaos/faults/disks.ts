@@ -1,5 +1,6 @@
 // Gives each broker and controller its own file system: an ext4 in a file, mounted through a loop device. It can be filled
 // completely, and it can lose power, and with it everything that was not forced to disk.
+import { randomUUID } from "node:crypto";
 import { closeSync, openSync, rmSync, mkdirSync, truncateSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { has, ioctlProgram, isRoot, sh } from "../cluster/machine";
@@ -54,6 +55,7 @@ export async function createDiskFolder(slot: RunSlot, directory: string): Promis
 export class LoopDisk {
   private readonly image: string;
   private readonly path: string;
+  private bootId = randomUUID();
 
   constructor(
     private readonly slot: RunSlot,
@@ -75,6 +77,12 @@ export class LoopDisk {
     mkdirSync(this.dataPath);
     closeSync(openSync(this.probe, "w"));
     await sh("sync", "-f", this.path);
+  }
+
+  /** Makes the process believe that it has a machine of its own, which boots again after a power cut. */
+  get environment(): Record<string, string> {
+    const preload = `--require ${JSON.stringify(join(__dirname, "own-machine.cjs"))}`;
+    return { CHAOS_BOOT_ID: this.bootId, NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ""} ${preload}` };
   }
 
   /** The process's data; the file that fills the disk lies beside it. */
@@ -105,6 +113,7 @@ my $flags = pack("I", ${noLogFlush}); ioctl($f, ${shutdownRequest}, $flags) or d
 
   /** Mounts the disk again with what was forced to it. The process has to have ended. */
   async restorePower(): Promise<void> {
+    this.bootId = randomUUID();
     await sh("umount", this.path);
     await this.mount();
     try {
