@@ -7,6 +7,7 @@ import {
   elementType,
   flexibility,
   flexibleChoice,
+  isErrorCode,
   isStruct,
   leastBytes,
   local,
@@ -79,6 +80,7 @@ export class ReadEmitter extends StructEmitter {
       return `read${structName(message, field.type.struct)}(reader, version)`;
     }
     if (!LENGTH_PREFIXED.has(field.type as string)) {
+      if (isErrorCode(message, field)) return "reader.errorCode()";
       if (field.exact) return "reader.exactInt64()";
       const isClamped = allowsMax(field) || (field.type === "int64" && message.kind === "request");
       return isClamped ? "reader.clampedInt64()" : `reader.${field.type}()`;

@@ -7,6 +7,7 @@ import {
   defaultCode,
   differsName,
   flexibility,
+  isErrorCode,
   isStruct,
   local,
   structName,
@@ -117,6 +118,10 @@ export class WriteEmitter extends StructEmitter {
         else if (nullable !== "false") out.add(`if (${nullable}) writer.int8(1);`);
         out.add(`${write}(writer, ${name}${nullDefault ? "" : " ?? {}"}, version);`);
       });
+      return;
+    }
+    if (isErrorCode(message, field)) {
+      out.add(`writer.errorCode(${name} ?? ${defaultCode(message, field)});`);
       return;
     }
     if (!LENGTH_PREFIXED.has(field.type as string)) {

@@ -156,3 +156,8 @@ export function differsName(name: string): string {
 export function allowsMax(field: Field): boolean {
   return field.type === "int64" && (field.orMax || field.default === "max");
 }
+
+/** Whether the field is one of the error codes of a response that Kafka's metrics count. */
+export function isErrorCode(message: Message, field: Field): boolean {
+  return message.kind === "response" && (field.name === "errorCode" || field.name === "partitionErrorCode");
+}

@@ -10,7 +10,12 @@ const partition = {
   isrNodes: [1],
   offlineReplicas: [],
 };
-const topic = (at: number) => ({ errorCode: 0, name: `topic-${at}`, isInternal: false, partitions: [partition] });
+const topic = (at: number) => ({
+  errorCode: at % 3 === 0 ? 3 : 0,
+  name: `topic-${at}`,
+  isInternal: false,
+  partitions: [partition],
+});
 const messageWith = (topics: ReturnType<typeof topic>[]) => ({
   brokers: [{ nodeId: 1, host: "h", port: 9092 }],
   controllerId: 1,
@@ -27,22 +32,28 @@ it.each([
   [12, 126],
   [12, 127],
   [13, 20_000],
-])("encodes the same bytes in slices as in one go (version %d, %d elements)", async (version, count) => {
-  const items = Array.from({ length: count }, (_, at) => at);
-  let nowMs = 0;
-  // A clock that ends a slice after 50 elements.
-  const clock = { monotonicMs: () => (nowMs += 0.1) };
-  const chunks = await respondInSlices(call(version), clock, writeMetadataResponse, {
-    items,
-    describe: topic,
-    messageWith,
-  });
-  const whole = encodeResponse(call(version), writeMetadataResponse, messageWith(items.map(topic)));
-  expect(Buffer.concat(chunks).equals(Buffer.concat(whole))).toBe(true);
-  const reader = new Reader(Buffer.concat(chunks));
-  readResponseHeader(reader, ApiKey.Metadata, version);
-  expect(readMetadataResponse(reader, version).topics).toHaveLength(count);
-});
+])(
+  "encodes the same bytes and error counts in slices as in one go (version %d, %d elements)",
+  async (version, count) => {
+    const items = Array.from({ length: count }, (_, at) => at);
+    let nowMs = 0;
+    // A clock that ends a slice after 50 elements.
+    const clock = { monotonicMs: () => (nowMs += 0.1) };
+    const [sliced, atOnce] = [call(version), call(version)];
+    const chunks = await respondInSlices(sliced, clock, writeMetadataResponse, {
+      items,
+      describe: topic,
+      messageWith,
+    });
+    const whole = encodeResponse(atOnce, writeMetadataResponse, messageWith(items.map(topic)));
+    expect(Buffer.concat(chunks).equals(Buffer.concat(whole))).toBe(true);
+    expect(sliced.errors).toEqual(atOnce.errors);
+    expect(sliced.errors!.failed?.get(3) ?? 0).toBe(Math.ceil(count / 3));
+    const reader = new Reader(Buffer.concat(chunks));
+    readResponseHeader(reader, ApiKey.Metadata, version);
+    expect(readMetadataResponse(reader, version).topics).toHaveLength(count);
+  },
+);
 
 it("lets other work run between slices", async () => {
   let turns = 0;

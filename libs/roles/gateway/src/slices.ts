@@ -1,6 +1,6 @@
 import type { Clock } from "@moldau/base";
 import { LoopTurn } from "@moldau/host";
-import { apis, Writer, writeResponseHeader } from "@moldau/protocol";
+import { apis, ErrorCounts, Writer, writeResponseHeader } from "@moldau/protocol";
 import type { Call } from "./requests/call";
 
 /** The length of a compact array takes one byte for fewer than 127 elements. */
@@ -24,15 +24,18 @@ export async function respondInSlices<Item, Element, Message>(
   write: (writer: Writer, message: Message, version: number) => void,
   { items, ...list }: LongResponse<Item, Element, Message>,
 ): Promise<Uint8Array[]> {
-  const bytesWith = (elements: Element[]): Uint8Array => {
+  const errors = (call.errors = new ErrorCounts());
+  const bytesWith = (elements: Element[], counts = errors): Uint8Array => {
     const writer = new Writer();
+    writer.errors = counts;
     writeResponseHeader(writer, call.apiKey, call.version, { correlationId: call.correlationId });
     write(writer, list.messageWith(elements), call.version);
     return writer.toBytes();
   };
   if (items.length <= shortList) return [bytesWith(items.map((item) => list.describe(item)))];
   const turn = new LoopTurn(clock);
-  const empty = bytesWith([]);
+  const outer = new ErrorCounts();
+  const empty = bytesWith([], outer);
   // The encodings of an empty list and of one element first differ in the last byte of the list's length.
   const one = bytesWith([list.describe(items[0]!)]);
   let begin = 0;
@@ -51,6 +54,7 @@ export async function respondInSlices<Item, Element, Message>(
   let elements: Element[] = [];
   const flush = () => {
     const bytes = bytesWith(elements);
+    errors.addAll(outer, -1);
     chunks.push(bytes.subarray(begin, bytes.length - bytesAfterList));
     elements = [];
   };

@@ -1,6 +1,7 @@
 export type { ApiDescriptor } from "./api-descriptor";
 export * from "./coordinator-record";
 export type { EntityField, EntityFields, EntityType } from "./entity-field";
+export { ErrorCounts } from "./error-counts";
 export * from "./extension-tags";
 export * from "./generated";
 export * from "./headers";

@@ -1,4 +1,5 @@
 import { type Uuid, ZERO_UUID, nearestSafeInteger } from "@moldau/base";
+import type { ErrorCounts } from "./error-counts";
 import { BudgetError, ProtocolError } from "./protocol-error";
 import { decodeUuid } from "./recent-uuids";
 import { ARRAY_BYTES, LONG_STRING_BYTES, type ReadBudget, TAG_BYTES, UNLIMITED } from "./read-budget";
@@ -34,6 +35,8 @@ export class Reader {
   elements = 0;
   /** Estimated memory of those, in addition to the bytes of the frame. */
   memoryBytes = 0;
+  /** If set, it gets the error codes of a response that is read. */
+  errors: ErrorCounts | undefined = undefined;
   private longStrings = 0;
   private readonly buffer: Buffer;
   private readonly end: number;
@@ -97,6 +100,12 @@ export class Reader {
   int16(): number {
     const at = this.take(2);
     return ((this.buffer[at]! << 24) >> 16) | this.buffer[at + 1]!;
+  }
+
+  errorCode(): number {
+    const code = this.int16();
+    this.errors?.add(code);
+    return code;
   }
 
   uint16(): number {

@@ -1,4 +1,5 @@
 import { FileRange, type Piece, type Uuid, ZERO_UUID } from "@moldau/base";
+import type { ErrorCounts } from "./error-counts";
 import { ProtocolError } from "./protocol-error";
 import type { TaggedField } from "./reader";
 import { encodeUuid } from "./recent-uuids";
@@ -15,6 +16,8 @@ const INITIAL_BYTES = 512;
  * the chunks have been sent.
  */
 export class Writer {
+  /** If set, it gets the error codes of a response that is written. */
+  errors: ErrorCounts | undefined = undefined;
   private buffer: Buffer;
   private position = 0;
   /** Start of the part of `buffer` that belongs to no chunk yet. */
@@ -81,6 +84,11 @@ export class Writer {
   int8(value: number): void {
     const at = this.room(1);
     this.buffer[at] = value;
+  }
+
+  errorCode(code: number): void {
+    this.errors?.add(code);
+    this.int16(code);
   }
 
   bool(value: boolean): void {

@@ -12,7 +12,7 @@ import { KafkaError, type KafkaErrorCode, type NodeId, ZERO_UUID } from "@moldau
 import { type AppendPartition, newAppendResult, type RecordError } from "@moldau/contracts";
 import { LoopTurn, mapInTurns, TURN_PARTS } from "@moldau/host";
 import { isInternalTopic, type MetadataImage } from "@moldau/metadata";
-import { type ProduceRequest, readProduceRequest, writeProduceResponse } from "@moldau/protocol";
+import { ErrorCounts, type ProduceRequest, readProduceRequest, writeProduceResponse } from "@moldau/protocol";
 import { isTransactional, Layout, readInt32 } from "@moldau/record-batch";
 import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
@@ -157,7 +157,7 @@ class ProduceCall implements Delivery<ResponseFrame> {
     const { call, gateway, items } = this;
     countProduced(call, gateway, items);
     if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
-    if (this.#request.acks === 0) return endWithoutResponse(call, gateway, failed);
+    if (this.#request.acks === 0) return endWithoutResponse(call, gateway, items, failed);
     if (items.length > TURN_PARTS) return this.#respondInTurns(failed);
     const partitions: PartitionResponse[] = [];
     for (const item of items) partitions.push(partitionResponse(call, item));
@@ -238,10 +238,17 @@ function newItem(
 }
 
 /** With acks=0, there is no response: closing the connection is the only way to report that records were rejected. */
-function endWithoutResponse(call: Call, gateway: Gateway, failed: PartitionAppend | undefined): null {
+function endWithoutResponse(
+  call: Call,
+  gateway: Gateway,
+  items: readonly Item[],
+  failed: PartitionAppend | undefined,
+): null {
   gateway.quotas.countExemptWork(call);
-  if (failed) throw new Error(`a produce request with acks=0 failed with error ${failed.result!.errorCode}`);
-  return null;
+  if (failed === undefined) return null;
+  call.errors = new ErrorCounts();
+  for (const { result } of items) call.errors.add(result!.errorCode);
+  throw new Error(`a produce request with acks=0 failed with error ${failed.result!.errorCode}`);
 }
 
 /** `partitions` are in the order of the request. */

@@ -1,6 +1,16 @@
 import type { Clock, NodeId, Piece } from "@moldau/base";
 import type { ExchangeMemory } from "@moldau/net";
-import { BudgetError, ProtocolError, type ReadBudget, Reader, Writer, writeResponseHeader } from "@moldau/protocol";
+import {
+  apis,
+  BudgetError,
+  ErrorCounts,
+  ProtocolError,
+  type ReadBudget,
+  Reader,
+  UNLIMITED,
+  Writer,
+  writeResponseHeader,
+} from "@moldau/protocol";
 import type { CallContext } from "@moldau/rpc";
 import type { Requester } from "@moldau/security";
 import type { Span } from "@moldau/telemetry";
@@ -61,6 +71,8 @@ export interface Call {
   hops: HopMark[] | undefined;
   /** The wait that the client requested, which does not count towards the slow-request threshold. Unit: ms. */
   requestedWaitMs: number;
+  /** The error codes of the response, set when it is encoded or relayed. */
+  errors?: ErrorCounts | undefined;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The memory of the request and its response; see `ExchangeMemory`. */
@@ -100,7 +112,7 @@ export class HopMark implements Hop {
 export type Hop = Pick<Span, "traceparent" | "end">;
 
 /** The part of a call that is needed to decode the request and encode the response. */
-export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget" | "mapping">;
+export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget" | "mapping" | "errors">;
 
 /** The program at the other end of a connection. */
 export interface ClientInformation {
@@ -175,15 +187,32 @@ function written<T>(call: Request, write: Write<T>, message: T): Writer {
   const writer = new Writer();
   writeResponseHeader(writer, call.apiKey, call.version, { correlationId: call.correlationId });
   call.mapping?.mapResponse(message as object);
+  writer.errors = call.errors = new ErrorCounts();
   write(writer, message, call.version);
   return writer;
 }
 
 /** Puts a response header before a body that another role has written in the client's version. */
 export function relay(call: Request, body: Uint8Array): Uint8Array[] {
+  call.errors = errorsIn(call, body);
   const writer = new Writer();
   writeResponseHeader(writer, call.apiKey, call.version, { correlationId: call.correlationId });
   return [...writer.chunks(), body];
+}
+
+/** Decoding this many elements takes a few milliseconds. The error codes after them are not counted. */
+const COUNTING_BUDGET: ReadBudget = { ...UNLIMITED, elements: 20_000 };
+
+function errorsIn({ apiKey, version }: Request, body: Uint8Array): ErrorCounts {
+  const reader = new Reader(body, 0, COUNTING_BUDGET);
+  const errors = (reader.errors = new ErrorCounts());
+  try {
+    apis.get(apiKey)!.readResponse(reader, version);
+  } catch (error) {
+    // Counting must not fail a response, which may also have values that only its client can represent.
+    if (!(error instanceof ProtocolError)) throw error;
+  }
+  return errors;
 }
 
 /** The endpoints that leader hints name (KIP-951), each node once. */

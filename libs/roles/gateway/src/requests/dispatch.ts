@@ -7,7 +7,7 @@ import {
   readTraceTag,
   type RequestHeader,
 } from "@moldau/protocol";
-import type { NodeId } from "@moldau/base";
+import { KafkaError, type NodeId } from "@moldau/base";
 import type { ExchangeMemory } from "@moldau/net";
 import { unsupportedApiVersions } from "../apis/18-api-versions";
 import type { ResponseFrame, Call, ClientInformation } from "./call";
@@ -105,8 +105,10 @@ function openCall(
   }
   const served = (origin.forControllers === true ? controllerApis : servedApis).get(header.apiKey);
   if (!served || header.apiVersion < served.min || header.apiVersion > served.max) {
-    if (served && header.apiKey === ApiKey.ApiVersions)
+    if (served && header.apiKey === ApiKey.ApiVersions) {
+      metrics.errorCell(header.apiKey, KafkaError.UNSUPPORTED_VERSION).value++;
       return { response: unsupportedApiVersions(header.correlationId, served) };
+    }
     metrics.closing("unsupported");
     throw new CloseConnection(
       served
@@ -153,6 +155,7 @@ function openCall(
     isRouted: false,
     hops: undefined,
     requestedWaitMs: 0,
+    errors: undefined,
     memory: origin.memory,
     channel: origin.channel,
     workMs: 0,
@@ -185,6 +188,7 @@ function finish(
   }
   const tookMs = gateway.clock.monotonicMs() - call.startedMs;
   metrics.answered(call.apiKey, call.version, tookMs);
+  metrics.countErrors(call.apiKey, call.errors);
   if (call.span !== undefined) endWithResponse(call, call.span);
   else if (call.failure !== undefined || tookMs - call.requestedWaitMs > context.telemetry.tracing.slowMs)
     recordLate(call, context, metrics.nameOf(call.apiKey));
@@ -200,7 +204,7 @@ function fail(
   metrics: RequestMetrics,
 ): Promise<never> {
   if (call !== undefined) {
-    metrics.failed(call.apiKey);
+    metrics.countErrors(call.apiKey, call.errors);
     if (error instanceof CloseConnection) metrics.closing(error.reason);
     if (call.span !== undefined) endFailed(call, call.span, error);
     else if (!origin.signal.aborted) recordLate(call, gateway.context, metrics.nameOf(call.apiKey), error);

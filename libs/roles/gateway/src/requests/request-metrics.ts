@@ -1,4 +1,5 @@
-import { apis } from "@moldau/protocol";
+import { kafkaErrorName } from "@moldau/base";
+import { apis, type ErrorCounts } from "@moldau/protocol";
 import type { Cell, Metrics } from "@moldau/telemetry";
 import type { CloseReason } from "./channel";
 
@@ -42,17 +43,28 @@ export class RequestMetrics {
     time.observe(elapsedMs);
   }
 
-  failed(apiKey: number): void {
-    let cell = this.errors.get(apiKey);
+  /** Counts the error codes of a response, or those that a request without a response would have had. */
+  countErrors(apiKey: number, errors: ErrorCounts | undefined): void {
+    if (errors === undefined) return;
+    if (errors.none > 0) this.errorCell(apiKey, 0).value += errors.none;
+    if (errors.failed === undefined) return;
+    for (const [code, count] of errors.failed) this.errorCell(apiKey, code).value += count;
+  }
+
+  errorCell(apiKey: number, code: number): Cell {
+    const key = (apiKey << 16) | (code & 0xffff);
+    let cell = this.errors.get(key);
     if (!cell) {
       cell = this.metrics
-        .counter("kafka_network_requestmetrics_errors_total", "Requests that caused their connection to be closed", [
-          "request",
-        ])
-        .cell(this.nameOf(apiKey));
-      this.errors.set(apiKey, cell);
+        .counter(
+          "kafka_network_requestmetrics_errors_total",
+          "Error codes in responses, one for each topic, partition or group that has its own. NONE counts the successes.",
+          ["request", "error"],
+        )
+        .cell(this.nameOf(apiKey), kafkaErrorName(code));
+      this.errors.set(key, cell);
     }
-    cell.value++;
+    return cell;
   }
 
   /** Counts a request that closes its connection for this reason. */

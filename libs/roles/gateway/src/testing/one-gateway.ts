@@ -14,7 +14,7 @@ import { imageOf, type MetadataImage, record } from "@moldau/metadata";
 import type { ExchangeMemory } from "@moldau/net";
 import { chunksOf, Reader, type TaggedField, writeProduceRequest, Writer, writeRequestHeader } from "@moldau/protocol";
 import { type CallContext, PeerUnavailable } from "@moldau/rpc";
-import { createTestTelemetry, noTracing, type Tracing } from "@moldau/telemetry";
+import { createTestTelemetry, noTracing, type Metrics, type Tracing } from "@moldau/telemetry";
 import { anonymousAt, type Identity } from "../connections/identity";
 import type { AdvertisePolicy } from "../advertise";
 import type { ResponseFrame } from "../requests/call";
@@ -103,6 +103,7 @@ interface GatewayParts {
   monotonicMs?: () => number;
   overrides?: ReadonlyMap<string, string>;
   tracing?: Tracing;
+  metrics?: Metrics;
   access?: RoleContext["access"];
   /** Who sends the requests. */
   identity?: Identity;
@@ -114,9 +115,9 @@ export function startGateway(
   policy: AdvertisePolicy = { kind: "ports", listener: "PLAINTEXT", own: { host: "gw", port: 9092 } },
   memory: ExchangeMemory = noMemory,
   known: MetadataImage = image(),
-  { monotonicMs = () => 0, overrides, tracing = noTracing, access = openAccess, identity }: GatewayParts = {},
+  { monotonicMs = () => 0, overrides, tracing = noTracing, access = openAccess, identity, ...parts }: GatewayParts = {},
 ) {
-  const telemetry = { ...createTestTelemetry(), tracing };
+  const telemetry = { ...createTestTelemetry(), tracing, ...parts };
   const waitFor = (offset: number) => brokers.waitForMetadata!(offset);
   const observer = { image: known, caughtUp: true, leaderId: 201, waitFor };
   const context = {

@@ -348,7 +348,7 @@ function writeProduceResponseTopicProduceResponse(writer: Writer, message: Draft
 function readProduceResponsePartitionProduceResponse(reader: Reader, version: number): ProduceResponsePartitionProduceResponse {
   const flexible = version >= 9;
   const index: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const baseOffset: number = reader.int64();
   const logAppendTimeMs: number = reader.int64();
   const logStartOffset: number = version >= 5 ? reader.int64() : -1;
@@ -398,7 +398,7 @@ function writeProduceResponsePartitionProduceResponse(writer: Writer, message: D
   const index = message.index;
   writer.int32(index ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const baseOffset = message.baseOffset;
   writer.int64(baseOffset ?? 0);
   const logAppendTimeMs = message.logAppendTimeMs;

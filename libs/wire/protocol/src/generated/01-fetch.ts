@@ -515,7 +515,7 @@ export function readFetchResponse(reader: Reader, version: number): FetchRespons
   if (version < 4 || version > 18) throw versionError("FetchResponse", version);
   const flexible = version >= 12;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = version >= 7 ? reader.int16() : 0;
+  const errorCode: number = version >= 7 ? reader.errorCode() : 0;
   const sessionId: number = version >= 7 ? reader.int32() : 0;
   let responses: FetchResponseFetchableTopicResponse[];
   const responsesLength = flexible ? reader.compactArrayLength(1, 168) : reader.arrayLength(1, 168);
@@ -565,7 +565,7 @@ export function writeFetchResponse(writer: Writer, message: Draft<FetchResponse>
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
   if (version >= 7) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   const sessionId = message.sessionId;
   if (version >= 7) {
@@ -664,7 +664,7 @@ function writeFetchResponseFetchableTopicResponse(writer: Writer, message: Draft
 function readFetchResponsePartitionData(reader: Reader, version: number): FetchResponsePartitionData {
   const flexible = version >= 12;
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const highWatermark: number = reader.int64();
   const lastStableOffset: number = reader.int64();
   const logStartOffset: number = version >= 5 ? reader.int64() : -1;
@@ -730,7 +730,7 @@ function writeFetchResponsePartitionData(writer: Writer, message: Draft<FetchRes
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const highWatermark = message.highWatermark;
   writer.int64(highWatermark ?? 0);
   const lastStableOffset = message.lastStableOffset;

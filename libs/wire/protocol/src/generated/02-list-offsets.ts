@@ -286,7 +286,7 @@ function writeListOffsetsResponseListOffsetsTopicResponse(writer: Writer, messag
 function readListOffsetsResponseListOffsetsPartitionResponse(reader: Reader, version: number): ListOffsetsResponseListOffsetsPartitionResponse {
   const flexible = version >= 6;
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let oldStyleOffsets: number[] = [];
   if (version <= 0) {
     const oldStyleOffsetsLength = flexible ? reader.compactArrayLength(8, 32) : reader.arrayLength(8, 32);
@@ -321,7 +321,7 @@ function writeListOffsetsResponseListOffsetsPartitionResponse(writer: Writer, me
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const oldStyleOffsets = message.oldStyleOffsets;
   if (version <= 0) {
     if (oldStyleOffsets === undefined) {

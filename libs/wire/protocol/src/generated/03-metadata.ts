@@ -185,7 +185,7 @@ export function readMetadataResponse(reader: Reader, version: number): MetadataR
     topics = list;
   }
   const clusterAuthorizedOperations: number = version >= 8 && version <= 10 ? reader.int32() : -2147483648;
-  const errorCode: number = version >= 13 ? reader.int16() : 0;
+  const errorCode: number = version >= 13 ? reader.errorCode() : 0;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -247,7 +247,7 @@ export function writeMetadataResponse(writer: Writer, message: Draft<MetadataRes
   if (!(version >= 8 && version <= 10) && clusterAuthorizedOperations !== undefined && clusterAuthorizedOperations !== -2147483648) throw notInVersion("MetadataResponse.clusterAuthorizedOperations", version);
   const errorCode = message.errorCode;
   if (version >= 13) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (flexible) {
     writer.unknownTags(message.unknownTags);
@@ -298,7 +298,7 @@ function writeMetadataResponseBroker(writer: Writer, message: Draft<MetadataResp
 
 function readMetadataResponseTopic(reader: Reader, version: number): MetadataResponseTopic {
   const flexible = version >= 9;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const name: string | null = version >= 12 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
   const topicId: Uuid = version >= 10 ? reader.uuid() : ZERO_UUID;
   const isInternal: boolean = version >= 1 ? reader.bool() : false;
@@ -330,7 +330,7 @@ function readMetadataResponseTopic(reader: Reader, version: number): MetadataRes
 function writeMetadataResponseTopic(writer: Writer, message: Draft<MetadataResponseTopic>, version: number): void {
   const flexible = version >= 9;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const name = message.name;
   if (!(version >= 12) && (name === null)) throw nullIn("MetadataResponseTopic.name", version);
   if (flexible) writer.compactNullableString(name === undefined ? "" : name);
@@ -366,7 +366,7 @@ function writeMetadataResponseTopic(writer: Writer, message: Draft<MetadataRespo
 
 function readMetadataResponsePartition(reader: Reader, version: number): MetadataResponsePartition {
   const flexible = version >= 9;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const partitionIndex: number = reader.int32();
   const leaderId: number = reader.int32();
   const leaderEpoch: number = version >= 7 ? reader.int32() : -1;
@@ -416,7 +416,7 @@ function readMetadataResponsePartition(reader: Reader, version: number): Metadat
 function writeMetadataResponsePartition(writer: Writer, message: Draft<MetadataResponsePartition>, version: number): void {
   const flexible = version >= 9;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const leaderId = message.leaderId;

@@ -325,7 +325,7 @@ function writeOffsetCommitResponseTopic(writer: Writer, message: Draft<OffsetCom
 function readOffsetCommitResponsePartition(reader: Reader, version: number): OffsetCommitResponsePartition {
   const flexible = version >= 8;
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -343,7 +343,7 @@ function writeOffsetCommitResponsePartition(writer: Writer, message: Draft<Offse
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

@@ -373,7 +373,7 @@ export function readOffsetFetchResponse(reader: Reader, version: number): Offset
       topics = list;
     }
   }
-  const errorCode: number = version >= 2 && version <= 7 ? reader.int16() : 0;
+  const errorCode: number = version >= 2 && version <= 7 ? reader.errorCode() : 0;
   let groups: OffsetFetchResponseGroup[] = [];
   if (version >= 8) {
     const groupsLength = flexible ? reader.compactArrayLength(1, 128) : reader.arrayLength(1, 128);
@@ -420,7 +420,7 @@ export function writeOffsetFetchResponse(writer: Writer, message: Draft<OffsetFe
   if (!(version <= 7) && topics !== undefined && topics.length > 0) throw notInVersion("OffsetFetchResponse.topics", version);
   const errorCode = message.errorCode;
   if (version >= 2 && version <= 7) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   const groups = message.groups;
   if (version >= 8) {
@@ -499,7 +499,7 @@ function readOffsetFetchResponsePartition(reader: Reader, version: number): Offs
   const committedOffset: number | bigint = version <= 7 ? reader.exactInt64() : 0;
   const committedLeaderEpoch: number = version >= 5 && version <= 7 ? reader.int32() : -1;
   const metadata: string | null = version <= 7 ? (version <= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
-  const errorCode: number = version <= 7 ? reader.int16() : 0;
+  const errorCode: number = version <= 7 ? reader.errorCode() : 0;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -540,7 +540,7 @@ function writeOffsetFetchResponsePartition(writer: Writer, message: Draft<Offset
   if (!(version <= 7) && metadata !== undefined && (metadata === null || metadata !== "")) throw notInVersion("OffsetFetchResponsePartition.metadata", version);
   const errorCode = message.errorCode;
   if (version <= 7) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version <= 7) && errorCode !== undefined && errorCode !== 0) throw notInVersion("OffsetFetchResponsePartition.errorCode", version);
   if (flexible) {
@@ -562,7 +562,7 @@ function readOffsetFetchResponseGroup(reader: Reader, version: number): OffsetFe
       topics = list;
     }
   }
-  const errorCode: number = version >= 8 ? reader.int16() : 0;
+  const errorCode: number = version >= 8 ? reader.errorCode() : 0;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -599,7 +599,7 @@ function writeOffsetFetchResponseGroup(writer: Writer, message: Draft<OffsetFetc
   if (!(version >= 8) && topics !== undefined && topics.length > 0) throw notInVersion("OffsetFetchResponseGroup.topics", version);
   const errorCode = message.errorCode;
   if (version >= 8) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version >= 8) && errorCode !== undefined && errorCode !== 0) throw notInVersion("OffsetFetchResponseGroup.errorCode", version);
   if (flexible) {
@@ -671,7 +671,7 @@ function readOffsetFetchResponsePartitions(reader: Reader, version: number): Off
   const committedOffset: number | bigint = version >= 8 ? reader.exactInt64() : 0;
   const committedLeaderEpoch: number = version >= 8 ? reader.int32() : -1;
   const metadata: string | null = version >= 8 ? (version >= 8 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
-  const errorCode: number = version >= 8 ? reader.int16() : 0;
+  const errorCode: number = version >= 8 ? reader.errorCode() : 0;
   let movedFromOffset: number = -1;
   let movedFromLeaderEpoch: number = -1;
   let unknownTags: TaggedField[] | null = null;
@@ -732,7 +732,7 @@ function writeOffsetFetchResponsePartitions(writer: Writer, message: Draft<Offse
   if (!(version >= 8) && metadata !== undefined && (metadata === null || metadata !== "")) throw notInVersion("OffsetFetchResponsePartitions.metadata", version);
   const errorCode = message.errorCode;
   if (version >= 8) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version >= 8) && errorCode !== undefined && errorCode !== 0) throw notInVersion("OffsetFetchResponsePartitions.errorCode", version);
   const movedFromOffset = message.movedFromOffset;

@@ -101,7 +101,7 @@ export function readFindCoordinatorResponse(reader: Reader, version: number): Fi
   if (version < 0 || version > 6) throw versionError("FindCoordinatorResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
-  const errorCode: number = version <= 3 ? reader.int16() : 0;
+  const errorCode: number = version <= 3 ? reader.errorCode() : 0;
   const errorMessage: string | null = version >= 1 && version <= 3 ? ((version >= 1 && version <= 3) ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
   const nodeId: number = version <= 3 ? reader.int32() : 0;
   const host: string = version <= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
@@ -142,7 +142,7 @@ export function writeFindCoordinatorResponse(writer: Writer, message: Draft<Find
   }
   const errorCode = message.errorCode;
   if (version <= 3) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version <= 3) && errorCode !== undefined && errorCode !== 0) throw notInVersion("FindCoordinatorResponse.errorCode", version);
   const errorMessage = message.errorMessage;
@@ -192,7 +192,7 @@ function readFindCoordinatorResponseCoordinator(reader: Reader, version: number)
   const nodeId: number = version >= 4 ? reader.int32() : 0;
   const host: string = version >= 4 ? (flexible ? reader.compactString() : reader.string()) : "";
   const port: number = version >= 4 ? reader.int32() : 0;
-  const errorCode: number = version >= 4 ? reader.int16() : 0;
+  const errorCode: number = version >= 4 ? reader.errorCode() : 0;
   const errorMessage: string | null = version >= 4 ? (version >= 4 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -236,7 +236,7 @@ function writeFindCoordinatorResponseCoordinator(writer: Writer, message: Draft<
   if (!(version >= 4) && port !== undefined && port !== 0) throw notInVersion("FindCoordinatorResponseCoordinator.port", version);
   const errorCode = message.errorCode;
   if (version >= 4) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version >= 4) && errorCode !== undefined && errorCode !== 0) throw notInVersion("FindCoordinatorResponseCoordinator.errorCode", version);
   const errorMessage = message.errorMessage;

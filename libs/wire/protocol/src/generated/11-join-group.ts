@@ -160,7 +160,7 @@ export function readJoinGroupResponse(reader: Reader, version: number): JoinGrou
   if (version < 0 || version > 9) throw versionError("JoinGroupResponse", version);
   const flexible = version >= 6;
   const throttleTimeMs: number = version >= 2 ? reader.int32() : 0;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const generationId: number = reader.int32();
   const protocolType: string | null = version >= 7 ? (version >= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   const protocolName: string | null = version >= 7 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
@@ -202,7 +202,7 @@ export function writeJoinGroupResponse(writer: Writer, message: Draft<JoinGroupR
     writer.int32(throttleTimeMs ?? 0);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const generationId = message.generationId;
   writer.int32(generationId ?? -1);
   const protocolType = message.protocolType;

@@ -68,7 +68,7 @@ export function readHeartbeatResponse(reader: Reader, version: number): Heartbea
   if (version < 0 || version > 4) throw versionError("HeartbeatResponse", version);
   const flexible = version >= 4;
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -89,7 +89,7 @@ export function writeHeartbeatResponse(writer: Writer, message: Draft<HeartbeatR
     writer.int32(throttleTimeMs ?? 0);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

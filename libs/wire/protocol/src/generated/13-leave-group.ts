@@ -141,7 +141,7 @@ export function readLeaveGroupResponse(reader: Reader, version: number): LeaveGr
   if (version < 0 || version > 5) throw versionError("LeaveGroupResponse", version);
   const flexible = version >= 4;
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let members: LeaveGroupResponseMemberResponse[] = [];
   if (version >= 3) {
     const membersLength = flexible ? reader.compactArrayLength(1, 128) : reader.arrayLength(1, 128);
@@ -173,7 +173,7 @@ export function writeLeaveGroupResponse(writer: Writer, message: Draft<LeaveGrou
     writer.int32(throttleTimeMs ?? 0);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const members = message.members;
   if (version >= 3) {
     if (members === undefined) {
@@ -197,7 +197,7 @@ function readLeaveGroupResponseMemberResponse(reader: Reader, version: number): 
   const flexible = version >= 4;
   const memberId: string = version >= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
   const groupInstanceId: string | null = version >= 3 ? (version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : "";
-  const errorCode: number = version >= 3 ? reader.int16() : 0;
+  const errorCode: number = version >= 3 ? reader.errorCode() : 0;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -228,7 +228,7 @@ function writeLeaveGroupResponseMemberResponse(writer: Writer, message: Draft<Le
   if (!(version >= 3) && groupInstanceId !== undefined && (groupInstanceId === null || groupInstanceId !== "")) throw notInVersion("LeaveGroupResponseMemberResponse.groupInstanceId", version);
   const errorCode = message.errorCode;
   if (version >= 3) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version >= 3) && errorCode !== undefined && errorCode !== 0) throw notInVersion("LeaveGroupResponseMemberResponse.errorCode", version);
   if (flexible) {

@@ -145,7 +145,7 @@ export function readSyncGroupResponse(reader: Reader, version: number): SyncGrou
   if (version < 0 || version > 5) throw versionError("SyncGroupResponse", version);
   const flexible = version >= 4;
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const protocolType: string | null = version >= 5 ? (version >= 5 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   const protocolName: string | null = version >= 5 ? (version >= 5 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   const assignment: Uint8Array = flexible ? reader.compactBytes() : reader.bytes();
@@ -172,7 +172,7 @@ export function writeSyncGroupResponse(writer: Writer, message: Draft<SyncGroupR
     writer.int32(throttleTimeMs ?? 0);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const protocolType = message.protocolType;
   if (version >= 5) {
     if (!(version >= 5) && (protocolType === undefined || protocolType === null)) throw nullIn("SyncGroupResponse.protocolType", version);

@@ -139,7 +139,7 @@ export function writeDescribeGroupsResponse(writer: Writer, message: Draft<Descr
 
 function readDescribeGroupsResponseDescribedGroup(reader: Reader, version: number): DescribeGroupsResponseDescribedGroup {
   const flexible = version >= 5;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = version >= 6 ? (version >= 6 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   const groupId: string = flexible ? reader.compactString() : reader.string();
   const groupState: string = flexible ? reader.compactString() : reader.string();
@@ -175,7 +175,7 @@ function readDescribeGroupsResponseDescribedGroup(reader: Reader, version: numbe
 function writeDescribeGroupsResponseDescribedGroup(writer: Writer, message: Draft<DescribeGroupsResponseDescribedGroup>, version: number): void {
   const flexible = version >= 5;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (version >= 6) {
     if (!(version >= 6) && (errorMessage === undefined || errorMessage === null)) throw nullIn("DescribeGroupsResponseDescribedGroup.errorMessage", version);

@@ -106,7 +106,7 @@ export function readListGroupsResponse(reader: Reader, version: number): ListGro
   if (version < 0 || version > 5) throw versionError("ListGroupsResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs: number = version >= 1 ? reader.int32() : 0;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let groups: ListGroupsResponseListedGroup[];
   const groupsLength = flexible ? reader.compactArrayLength(2, 200) : reader.arrayLength(2, 200);
   if (groupsLength < 0) throw reader.nullError("groups");
@@ -136,7 +136,7 @@ export function writeListGroupsResponse(writer: Writer, message: Draft<ListGroup
     writer.int32(throttleTimeMs ?? 0);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const groups = message.groups;
   if (groups === undefined) {
     if (flexible) writer.compactLength(0);

@@ -31,7 +31,7 @@ export interface SaslHandshakeResponse {
 export function readSaslHandshakeResponse(reader: Reader, version: number): SaslHandshakeResponse {
   reader.what = "SaslHandshakeResponse";
   if (version < 0 || version > 1) throw versionError("SaslHandshakeResponse", version);
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let mechanisms: string[];
   const mechanismsLength = reader.arrayLength(2, 48);
   if (mechanismsLength < 0) throw reader.nullError("mechanisms");
@@ -50,7 +50,7 @@ export function readSaslHandshakeResponse(reader: Reader, version: number): Sasl
 export function writeSaslHandshakeResponse(writer: Writer, message: Draft<SaslHandshakeResponse>, version: number): void {
   if (version < 0 || version > 1) throw versionError("SaslHandshakeResponse", version);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const mechanisms = message.mechanisms;
   if (mechanisms === undefined) {
     writer.arrayLength(0);

@@ -99,7 +99,7 @@ export function readApiVersionsResponse(reader: Reader, version: number): ApiVer
   reader.what = "ApiVersionsResponse";
   if (version < 0 || version > 5) throw versionError("ApiVersionsResponse", version);
   const flexible = version >= 3;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let apiKeys: ApiVersionsResponseApiVersion[];
   const apiKeysLength = flexible ? reader.compactArrayLength(6, 64) : reader.arrayLength(6, 64);
   if (apiKeysLength < 0) throw reader.nullError("apiKeys");
@@ -179,7 +179,7 @@ export function writeApiVersionsResponse(writer: Writer, message: Draft<ApiVersi
   if (version < 0 || version > 5) throw versionError("ApiVersionsResponse", version);
   const flexible = version >= 3;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const apiKeys = message.apiKeys;
   if (apiKeys === undefined) {
     if (flexible) writer.compactLength(0);

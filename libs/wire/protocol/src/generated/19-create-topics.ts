@@ -308,7 +308,7 @@ function readCreateTopicsResponseCreatableTopicResult(reader: Reader, version: n
   const flexible = version >= 5;
   const name: string = flexible ? reader.compactString() : reader.string();
   const topicId: Uuid = version >= 7 ? reader.uuid() : ZERO_UUID;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = version >= 1 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : "";
   let topicConfigErrorCode: number = 0;
   const numPartitions: number = version >= 5 ? reader.int32() : -1;
@@ -365,7 +365,7 @@ function writeCreateTopicsResponseCreatableTopicResult(writer: Writer, message: 
     writer.uuid(topicId ?? ZERO_UUID);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (version >= 1) {
     if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);

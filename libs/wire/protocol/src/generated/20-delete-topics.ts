@@ -196,7 +196,7 @@ function readDeleteTopicsResponseDeletableTopicResult(reader: Reader, version: n
   const flexible = version >= 4;
   const name: string | null = version >= 6 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string());
   const topicId: Uuid = version >= 6 ? reader.uuid() : ZERO_UUID;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = version >= 5 ? (version >= 5 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -223,7 +223,7 @@ function writeDeleteTopicsResponseDeletableTopicResult(writer: Writer, message: 
     writer.uuid(topicId ?? ZERO_UUID);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (version >= 5) {
     if (!(version >= 5) && (errorMessage === undefined || errorMessage === null)) throw nullIn("DeleteTopicsResponseDeletableTopicResult.errorMessage", version);

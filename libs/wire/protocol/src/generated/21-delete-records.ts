@@ -252,7 +252,7 @@ function readDeleteRecordsResponseDeleteRecordsPartitionResult(reader: Reader, v
   const flexible = version >= 2;
   const partitionIndex: number = reader.int32();
   const lowWatermark: number = reader.int64();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -273,7 +273,7 @@ function writeDeleteRecordsResponseDeleteRecordsPartitionResult(writer: Writer, 
   const lowWatermark = message.lowWatermark;
   writer.int64(lowWatermark ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

@@ -72,7 +72,7 @@ export function readInitProducerIdResponse(reader: Reader, version: number): Ini
   if (version < 0 || version > 6) throw versionError("InitProducerIdResponse", version);
   const flexible = version >= 2;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const producerId: number = reader.int64();
   const producerEpoch: number = reader.int16();
   const ongoingTxnProducerId: number = version >= 6 ? reader.int64() : -1;
@@ -99,7 +99,7 @@ export function writeInitProducerIdResponse(writer: Writer, message: Draft<InitP
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const producerId = message.producerId;
   writer.int64(producerId ?? -1);
   const producerEpoch = message.producerEpoch;

@@ -262,7 +262,7 @@ function writeOffsetForLeaderEpochResponseOffsetForLeaderTopicResult(writer: Wri
 
 function readOffsetForLeaderEpochResponseEpochEndOffset(reader: Reader, version: number): OffsetForLeaderEpochResponseEpochEndOffset {
   const flexible = version >= 4;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const partition: number = reader.int32();
   const leaderEpoch: number = version >= 1 ? reader.int32() : -1;
   const endOffset: number = reader.int64();
@@ -283,7 +283,7 @@ function readOffsetForLeaderEpochResponseEpochEndOffset(reader: Reader, version:
 function writeOffsetForLeaderEpochResponseEpochEndOffset(writer: Writer, message: Draft<OffsetForLeaderEpochResponseEpochEndOffset>, version: number): void {
   const flexible = version >= 4;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const leaderEpoch = message.leaderEpoch;

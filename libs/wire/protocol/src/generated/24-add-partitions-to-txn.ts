@@ -268,7 +268,7 @@ export function readAddPartitionsToTxnResponse(reader: Reader, version: number):
   if (version < 0 || version > 5) throw versionError("AddPartitionsToTxnResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = version >= 4 ? reader.int16() : 0;
+  const errorCode: number = version >= 4 ? reader.errorCode() : 0;
   let resultsByTransaction: AddPartitionsToTxnResponseAddPartitionsToTxnResult[] = [];
   if (version >= 4) {
     const resultsByTransactionLength = flexible ? reader.compactArrayLength(1, 120) : reader.arrayLength(1, 120);
@@ -310,7 +310,7 @@ export function writeAddPartitionsToTxnResponse(writer: Writer, message: Draft<A
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
   if (version >= 4) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   const resultsByTransaction = message.resultsByTransaction;
   if (version >= 4) {
@@ -443,7 +443,7 @@ function writeAddPartitionsToTxnResponseAddPartitionsToTxnTopicResult(writer: Wr
 function readAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(reader: Reader, version: number): AddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult {
   const flexible = version >= 3;
   const partitionIndex: number = reader.int32();
-  const partitionErrorCode: number = reader.int16();
+  const partitionErrorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -461,7 +461,7 @@ function writeAddPartitionsToTxnResponseAddPartitionsToTxnPartitionResult(writer
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const partitionErrorCode = message.partitionErrorCode;
-  writer.int16(partitionErrorCode ?? 0);
+  writer.errorCode(partitionErrorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

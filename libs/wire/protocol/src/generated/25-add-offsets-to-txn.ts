@@ -63,7 +63,7 @@ export function readAddOffsetsToTxnResponse(reader: Reader, version: number): Ad
   if (version < 0 || version > 4) throw versionError("AddOffsetsToTxnResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -82,7 +82,7 @@ export function writeAddOffsetsToTxnResponse(writer: Writer, message: Draft<AddO
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

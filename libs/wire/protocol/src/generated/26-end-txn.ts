@@ -64,7 +64,7 @@ export function readEndTxnResponse(reader: Reader, version: number): EndTxnRespo
   if (version < 0 || version > 5) throw versionError("EndTxnResponse", version);
   const flexible = version >= 3;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const producerId: number = version >= 5 ? reader.int64() : -1;
   const producerEpoch: number = version >= 5 ? reader.int16() : -1;
   let unknownTags: TaggedField[] | null = null;
@@ -87,7 +87,7 @@ export function writeEndTxnResponse(writer: Writer, message: Draft<EndTxnRespons
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const producerId = message.producerId;
   if (version >= 5) {
     writer.int64(producerId ?? -1);

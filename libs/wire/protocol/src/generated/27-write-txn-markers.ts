@@ -326,7 +326,7 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerTopicResult(writer: Writer
 function readWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(reader: Reader, version: number): WriteTxnMarkersResponseWritableTxnMarkerPartitionResult {
   const flexible = version >= 1;
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -344,7 +344,7 @@ function writeWriteTxnMarkersResponseWritableTxnMarkerPartitionResult(writer: Wr
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

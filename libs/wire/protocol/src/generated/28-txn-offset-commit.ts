@@ -326,7 +326,7 @@ function writeTxnOffsetCommitResponseTopic(writer: Writer, message: Draft<TxnOff
 function readTxnOffsetCommitResponsePartition(reader: Reader, version: number): TxnOffsetCommitResponsePartition {
   const flexible = version >= 3;
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
     unknownTags = reader.unknownTags();
@@ -344,7 +344,7 @@ function writeTxnOffsetCommitResponsePartition(writer: Writer, message: Draft<Tx
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   if (flexible) {
     writer.unknownTags(message.unknownTags);
   }

@@ -128,7 +128,7 @@ export function readDescribeAclsResponse(reader: Reader, version: number): Descr
   if (version < 0 || version > 3) throw versionError("DescribeAclsResponse", version);
   const flexible = version >= 2;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let resources: DescribeAclsResponseDescribeAclsResource[];
   const resourcesLength = flexible ? reader.compactArrayLength(3, 136) : reader.arrayLength(3, 136);
@@ -158,7 +158,7 @@ export function writeDescribeAclsResponse(writer: Writer, message: Draft<Describ
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

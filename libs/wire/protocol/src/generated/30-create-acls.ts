@@ -175,7 +175,7 @@ export function writeCreateAclsResponse(writer: Writer, message: Draft<CreateAcl
 
 function readCreateAclsResponseAclCreationResult(reader: Reader, version: number): CreateAclsResponseAclCreationResult {
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -192,7 +192,7 @@ function readCreateAclsResponseAclCreationResult(reader: Reader, version: number
 function writeCreateAclsResponseAclCreationResult(writer: Writer, message: Draft<CreateAclsResponseAclCreationResult>, version: number): void {
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

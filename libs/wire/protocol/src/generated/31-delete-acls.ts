@@ -189,7 +189,7 @@ export function writeDeleteAclsResponse(writer: Writer, message: Draft<DeleteAcl
 
 function readDeleteAclsResponseDeleteAclsFilterResult(reader: Reader, version: number): DeleteAclsResponseDeleteAclsFilterResult {
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let matchingAcls: DeleteAclsResponseDeleteAclsMatchingAcl[];
   const matchingAclsLength = flexible ? reader.compactArrayLength(9, 240) : reader.arrayLength(9, 240);
@@ -215,7 +215,7 @@ function readDeleteAclsResponseDeleteAclsFilterResult(reader: Reader, version: n
 function writeDeleteAclsResponseDeleteAclsFilterResult(writer: Writer, message: Draft<DeleteAclsResponseDeleteAclsFilterResult>, version: number): void {
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);
@@ -237,7 +237,7 @@ function writeDeleteAclsResponseDeleteAclsFilterResult(writer: Writer, message: 
 
 function readDeleteAclsResponseDeleteAclsMatchingAcl(reader: Reader, version: number): DeleteAclsResponseDeleteAclsMatchingAcl {
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const resourceType: number = reader.int8();
   const resourceName: string = flexible ? reader.compactString() : reader.string();
@@ -268,7 +268,7 @@ function readDeleteAclsResponseDeleteAclsMatchingAcl(reader: Reader, version: nu
 function writeDeleteAclsResponseDeleteAclsMatchingAcl(writer: Writer, message: Draft<DeleteAclsResponseDeleteAclsMatchingAcl>, version: number): void {
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

@@ -213,7 +213,7 @@ export function writeDescribeConfigsResponse(writer: Writer, message: Draft<Desc
 
 function readDescribeConfigsResponseDescribeConfigsResult(reader: Reader, version: number): DescribeConfigsResponseDescribeConfigsResult {
   const flexible = version >= 4;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const resourceType: number = reader.int8();
   const resourceName: string = flexible ? reader.compactString() : reader.string();
@@ -243,7 +243,7 @@ function readDescribeConfigsResponseDescribeConfigsResult(reader: Reader, versio
 function writeDescribeConfigsResponseDescribeConfigsResult(writer: Writer, message: Draft<DescribeConfigsResponseDescribeConfigsResult>, version: number): void {
   const flexible = version >= 4;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

@@ -208,7 +208,7 @@ export function writeAlterConfigsResponse(writer: Writer, message: Draft<AlterCo
 
 function readAlterConfigsResponseAlterConfigsResourceResponse(reader: Reader, version: number): AlterConfigsResponseAlterConfigsResourceResponse {
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const resourceType: number = reader.int8();
   const resourceName: string = flexible ? reader.compactString() : reader.string();
@@ -229,7 +229,7 @@ function readAlterConfigsResponseAlterConfigsResourceResponse(reader: Reader, ve
 function writeAlterConfigsResponseAlterConfigsResourceResponse(writer: Writer, message: Draft<AlterConfigsResponseAlterConfigsResourceResponse>, version: number): void {
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

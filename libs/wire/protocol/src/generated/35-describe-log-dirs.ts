@@ -198,7 +198,7 @@ export function readDescribeLogDirsResponse(reader: Reader, version: number): De
   if (version < 0 || version > 5) throw versionError("DescribeLogDirsResponse", version);
   const flexible = version >= 2;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = version >= 3 ? reader.int16() : 0;
+  const errorCode: number = version >= 3 ? reader.errorCode() : 0;
   let results: DescribeLogDirsResponseDescribeLogDirsResult[];
   const resultsLength = flexible ? reader.compactArrayLength(4, 208) : reader.arrayLength(4, 208);
   if (resultsLength < 0) throw reader.nullError("results");
@@ -227,7 +227,7 @@ export function writeDescribeLogDirsResponse(writer: Writer, message: Draft<Desc
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
   if (version >= 3) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   const results = message.results;
   if (results === undefined) {
@@ -247,7 +247,7 @@ export function writeDescribeLogDirsResponse(writer: Writer, message: Draft<Desc
 
 function readDescribeLogDirsResponseDescribeLogDirsResult(reader: Reader, version: number): DescribeLogDirsResponseDescribeLogDirsResult {
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const logDir: string = flexible ? reader.compactString() : reader.string();
   let topics: DescribeLogDirsResponseDescribeLogDirsTopic[];
   const topicsLength = flexible ? reader.compactArrayLength(2, 120) : reader.arrayLength(2, 120);
@@ -292,7 +292,7 @@ function readDescribeLogDirsResponseDescribeLogDirsResult(reader: Reader, versio
 function writeDescribeLogDirsResponseDescribeLogDirsResult(writer: Writer, message: Draft<DescribeLogDirsResponseDescribeLogDirsResult>, version: number): void {
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const logDir = message.logDir;
   if (flexible) writer.compactString(logDir ?? "");
   else writer.string(logDir ?? "");

@@ -48,7 +48,7 @@ export function readSaslAuthenticateResponse(reader: Reader, version: number): S
   reader.what = "SaslAuthenticateResponse";
   if (version < 0 || version > 2) throw versionError("SaslAuthenticateResponse", version);
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const authBytes: Uint8Array = flexible ? reader.compactBytes() : reader.bytes();
   const sessionLifetimeMs: number = version >= 1 ? reader.int64() : 0;
@@ -70,7 +70,7 @@ export function writeSaslAuthenticateResponse(writer: Writer, message: Draft<Sas
   if (version < 0 || version > 2) throw versionError("SaslAuthenticateResponse", version);
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

@@ -227,7 +227,7 @@ export function writeCreatePartitionsResponse(writer: Writer, message: Draft<Cre
 function readCreatePartitionsResponseCreatePartitionsTopicResult(reader: Reader, version: number): CreatePartitionsResponseCreatePartitionsTopicResult {
   const flexible = version >= 2;
   const name: string = flexible ? reader.compactString() : reader.string();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -248,7 +248,7 @@ function writeCreatePartitionsResponseCreatePartitionsTopicResult(writer: Writer
   if (flexible) writer.compactString(name ?? "");
   else writer.string(name ?? "");
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage ?? null);
   else writer.nullableString(errorMessage ?? null);

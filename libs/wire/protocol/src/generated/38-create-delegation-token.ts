@@ -130,7 +130,7 @@ export function readCreateDelegationTokenResponse(reader: Reader, version: numbe
   reader.what = "CreateDelegationTokenResponse";
   if (version < 0 || version > 3) throw versionError("CreateDelegationTokenResponse", version);
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const principalType: string = flexible ? reader.compactString() : reader.string();
   const principalName: string = flexible ? reader.compactString() : reader.string();
   const tokenRequesterPrincipalType: string = version >= 3 ? (flexible ? reader.compactString() : reader.string()) : "";
@@ -166,7 +166,7 @@ export function writeCreateDelegationTokenResponse(writer: Writer, message: Draf
   if (version < 0 || version > 3) throw versionError("CreateDelegationTokenResponse", version);
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const principalType = message.principalType;
   if (flexible) writer.compactString(principalType ?? "");
   else writer.string(principalType ?? "");

@@ -52,7 +52,7 @@ export function readRenewDelegationTokenResponse(reader: Reader, version: number
   reader.what = "RenewDelegationTokenResponse";
   if (version < 0 || version > 2) throw versionError("RenewDelegationTokenResponse", version);
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const expiryTimestampMs: number = reader.int64();
   const throttleTimeMs: number = reader.int32();
   let unknownTags: TaggedField[] | null = null;
@@ -72,7 +72,7 @@ export function writeRenewDelegationTokenResponse(writer: Writer, message: Draft
   if (version < 0 || version > 2) throw versionError("RenewDelegationTokenResponse", version);
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const expiryTimestampMs = message.expiryTimestampMs;
   writer.int64(expiryTimestampMs ?? 0);
   const throttleTimeMs = message.throttleTimeMs;

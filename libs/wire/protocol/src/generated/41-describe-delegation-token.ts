@@ -123,7 +123,7 @@ export function readDescribeDelegationTokenResponse(reader: Reader, version: num
   reader.what = "DescribeDelegationTokenResponse";
   if (version < 0 || version > 3) throw versionError("DescribeDelegationTokenResponse", version);
   const flexible = version >= 2;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let tokens: DescribeDelegationTokenResponseDescribedDelegationToken[];
   const tokensLength = flexible ? reader.compactArrayLength(29, 472) : reader.arrayLength(29, 472);
   if (tokensLength < 0) throw reader.nullError("tokens");
@@ -150,7 +150,7 @@ export function writeDescribeDelegationTokenResponse(writer: Writer, message: Dr
   if (version < 0 || version > 3) throw versionError("DescribeDelegationTokenResponse", version);
   const flexible = version >= 2;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const tokens = message.tokens;
   if (tokens === undefined) {
     if (flexible) writer.compactLength(0);

@@ -115,7 +115,7 @@ export function writeDeleteGroupsResponse(writer: Writer, message: Draft<DeleteG
 function readDeleteGroupsResponseDeletableGroupResult(reader: Reader, version: number): DeleteGroupsResponseDeletableGroupResult {
   const flexible = version >= 2;
   const groupId: string = flexible ? reader.compactString() : reader.string();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = version >= 3 ? (version >= 3 ? (flexible ? reader.compactNullableString() : reader.nullableString()) : (flexible ? reader.compactString() : reader.string())) : null;
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -136,7 +136,7 @@ function writeDeleteGroupsResponseDeletableGroupResult(writer: Writer, message: 
   if (flexible) writer.compactString(groupId ?? "");
   else writer.string(groupId ?? "");
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (version >= 3) {
     if (!(version >= 3) && (errorMessage === undefined || errorMessage === null)) throw nullIn("DeleteGroupsResponseDeletableGroupResult.errorMessage", version);

@@ -144,7 +144,7 @@ export function readElectLeadersResponse(reader: Reader, version: number): Elect
   if (version < 0 || version > 2) throw versionError("ElectLeadersResponse", version);
   const flexible = version >= 2;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = version >= 1 ? reader.int16() : 0;
+  const errorCode: number = version >= 1 ? reader.errorCode() : 0;
   let replicaElectionResults: ElectLeadersResponseReplicaElectionResult[];
   const replicaElectionResultsLength = flexible ? reader.compactArrayLength(2, 120) : reader.arrayLength(2, 120);
   if (replicaElectionResultsLength < 0) throw reader.nullError("replicaElectionResults");
@@ -173,7 +173,7 @@ export function writeElectLeadersResponse(writer: Writer, message: Draft<ElectLe
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
   if (version >= 1) {
-    writer.int16(errorCode ?? 0);
+    writer.errorCode(errorCode ?? 0);
   }
   if (!(version >= 1) && errorCode !== undefined && errorCode !== 0) throw notInVersion("ElectLeadersResponse.errorCode", version);
   const replicaElectionResults = message.replicaElectionResults;
@@ -239,7 +239,7 @@ function writeElectLeadersResponseReplicaElectionResult(writer: Writer, message:
 function readElectLeadersResponsePartitionResult(reader: Reader, version: number): ElectLeadersResponsePartitionResult {
   const flexible = version >= 2;
   const partitionId: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let unknownTags: TaggedField[] | null = null;
   if (flexible) {
@@ -259,7 +259,7 @@ function writeElectLeadersResponsePartitionResult(writer: Writer, message: Draft
   const partitionId = message.partitionId;
   writer.int32(partitionId ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

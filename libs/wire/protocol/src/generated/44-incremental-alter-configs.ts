@@ -213,7 +213,7 @@ export function writeIncrementalAlterConfigsResponse(writer: Writer, message: Dr
 
 function readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader: Reader, version: number): IncrementalAlterConfigsResponseAlterConfigsResourceResponse {
   const flexible = version >= 1;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   const resourceType: number = reader.int8();
   const resourceName: string = flexible ? reader.compactString() : reader.string();
@@ -234,7 +234,7 @@ function readIncrementalAlterConfigsResponseAlterConfigsResourceResponse(reader:
 function writeIncrementalAlterConfigsResponseAlterConfigsResourceResponse(writer: Writer, message: Draft<IncrementalAlterConfigsResponseAlterConfigsResourceResponse>, version: number): void {
   const flexible = version >= 1;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

@@ -163,7 +163,7 @@ export function readAlterPartitionReassignmentsResponse(reader: Reader, version:
   if (version < 0 || version > 1) throw versionError("AlterPartitionReassignmentsResponse", version);
   const throttleTimeMs: number = reader.int32();
   const allowReplicationFactorChange: boolean = version >= 1 ? reader.bool() : true;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let responses: AlterPartitionReassignmentsResponseReassignableTopicResponse[];
   const responsesLength = reader.compactArrayLength(3, 120);
@@ -195,7 +195,7 @@ export function writeAlterPartitionReassignmentsResponse(writer: Writer, message
     writer.bool(allowReplicationFactorChange ?? true);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   const responses = message.responses;
@@ -245,7 +245,7 @@ function writeAlterPartitionReassignmentsResponseReassignableTopicResponse(write
 
 function readAlterPartitionReassignmentsResponseReassignablePartitionResponse(reader: Reader, _version: number): AlterPartitionReassignmentsResponseReassignablePartitionResponse {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -262,7 +262,7 @@ function writeAlterPartitionReassignmentsResponseReassignablePartitionResponse(w
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   writer.unknownTags(message.unknownTags);

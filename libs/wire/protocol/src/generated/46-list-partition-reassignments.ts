@@ -114,7 +114,7 @@ export function readListPartitionReassignmentsResponse(reader: Reader, version: 
   reader.what = "ListPartitionReassignmentsResponse";
   if (version !== 0) throw versionError("ListPartitionReassignmentsResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let topics: ListPartitionReassignmentsResponseOngoingTopicReassignment[];
   const topicsLength = reader.compactArrayLength(3, 120);
@@ -141,7 +141,7 @@ export function writeListPartitionReassignmentsResponse(writer: Writer, message:
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   const topics = message.topics;

@@ -112,7 +112,7 @@ export interface OffsetDeleteResponsePartition {
 export function readOffsetDeleteResponse(reader: Reader, version: number): OffsetDeleteResponse {
   reader.what = "OffsetDeleteResponse";
   if (version !== 0) throw versionError("OffsetDeleteResponse", version);
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const throttleTimeMs: number = reader.int32();
   let topics: OffsetDeleteResponseTopic[];
   const topicsLength = reader.arrayLength(6, 120);
@@ -133,7 +133,7 @@ export function readOffsetDeleteResponse(reader: Reader, version: number): Offse
 export function writeOffsetDeleteResponse(writer: Writer, message: Draft<OffsetDeleteResponse>, version: number): void {
   if (version !== 0) throw versionError("OffsetDeleteResponse", version);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const topics = message.topics;
@@ -178,7 +178,7 @@ function writeOffsetDeleteResponseTopic(writer: Writer, message: Draft<OffsetDel
 
 function readOffsetDeleteResponsePartition(reader: Reader, _version: number): OffsetDeleteResponsePartition {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const message: OffsetDeleteResponsePartition = {
     partitionIndex,
     errorCode,
@@ -190,6 +190,6 @@ function writeOffsetDeleteResponsePartition(writer: Writer, message: Draft<Offse
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
 }
 

@@ -127,7 +127,7 @@ export function readDescribeClientQuotasResponse(reader: Reader, version: number
   if (version < 0 || version > 1) throw versionError("DescribeClientQuotasResponse", version);
   const flexible = version >= 1;
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let entries: DescribeClientQuotasResponseEntryData[] | null = null;
   const entriesLength = flexible ? reader.compactArrayLength(2, 120) : reader.arrayLength(2, 120);
@@ -159,7 +159,7 @@ export function writeDescribeClientQuotasResponse(writer: Writer, message: Draft
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

@@ -262,7 +262,7 @@ export function writeAlterClientQuotasResponse(writer: Writer, message: Draft<Al
 
 function readAlterClientQuotasResponseEntryData(reader: Reader, version: number): AlterClientQuotasResponseEntryData {
   const flexible = version >= 1;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = flexible ? reader.compactNullableString() : reader.nullableString();
   let entity: AlterClientQuotasResponseEntityData[];
   const entityLength = flexible ? reader.compactArrayLength(2, 120) : reader.arrayLength(2, 120);
@@ -288,7 +288,7 @@ function readAlterClientQuotasResponseEntryData(reader: Reader, version: number)
 function writeAlterClientQuotasResponseEntryData(writer: Writer, message: Draft<AlterClientQuotasResponseEntryData>, version: number): void {
   const flexible = version >= 1;
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (flexible) writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   else writer.nullableString(errorMessage === undefined ? "" : errorMessage);

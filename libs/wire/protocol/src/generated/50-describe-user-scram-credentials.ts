@@ -122,7 +122,7 @@ export function readDescribeUserScramCredentialsResponse(reader: Reader, version
   reader.what = "DescribeUserScramCredentialsResponse";
   if (version !== 0) throw versionError("DescribeUserScramCredentialsResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let results: DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult[];
   const resultsLength = reader.compactArrayLength(6, 168);
@@ -149,7 +149,7 @@ export function writeDescribeUserScramCredentialsResponse(writer: Writer, messag
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   const results = message.results;
@@ -165,7 +165,7 @@ export function writeDescribeUserScramCredentialsResponse(writer: Writer, messag
 
 function readDescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult(reader: Reader, version: number): DescribeUserScramCredentialsResponseDescribeUserScramCredentialsResult {
   const user: string = reader.compactString();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let credentialInfos: DescribeUserScramCredentialsResponseCredentialInfo[];
   const credentialInfosLength = reader.compactArrayLength(6, 96);
@@ -191,7 +191,7 @@ function writeDescribeUserScramCredentialsResponseDescribeUserScramCredentialsRe
   const user = message.user;
   writer.compactString(user ?? "");
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   const credentialInfos = message.credentialInfos;

@@ -180,7 +180,7 @@ export function writeAlterUserScramCredentialsResponse(writer: Writer, message: 
 
 function readAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(reader: Reader, _version: number): AlterUserScramCredentialsResponseAlterUserScramCredentialsResult {
   const user: string = reader.compactString();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -197,7 +197,7 @@ function writeAlterUserScramCredentialsResponseAlterUserScramCredentialsResult(w
   const user = message.user;
   writer.compactString(user ?? "");
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   writer.unknownTags(message.unknownTags);

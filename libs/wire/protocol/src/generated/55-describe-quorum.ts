@@ -155,7 +155,7 @@ export interface DescribeQuorumResponseListener {
 export function readDescribeQuorumResponse(reader: Reader, version: number): DescribeQuorumResponse {
   reader.what = "DescribeQuorumResponse";
   if (version < 0 || version > 2) throw versionError("DescribeQuorumResponse", version);
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = version >= 2 ? (version >= 2 ? reader.compactNullableString() : reader.compactString()) : "";
   let topics: DescribeQuorumResponseTopicData[];
   const topicsLength = reader.compactArrayLength(3, 120);
@@ -190,7 +190,7 @@ export function readDescribeQuorumResponse(reader: Reader, version: number): Des
 export function writeDescribeQuorumResponse(writer: Writer, message: Draft<DescribeQuorumResponse>, version: number): void {
   if (version < 0 || version > 2) throw versionError("DescribeQuorumResponse", version);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (version >= 2) {
     if (!(version >= 2) && (errorMessage === null)) throw nullIn("DescribeQuorumResponse.errorMessage", version);
@@ -254,7 +254,7 @@ function writeDescribeQuorumResponseTopicData(writer: Writer, message: Draft<Des
 
 function readDescribeQuorumResponsePartitionData(reader: Reader, version: number): DescribeQuorumResponsePartitionData {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = version >= 2 ? (version >= 2 ? reader.compactNullableString() : reader.compactString()) : "";
   const leaderId: number = reader.int32();
   const leaderEpoch: number = reader.int32();
@@ -295,7 +295,7 @@ function writeDescribeQuorumResponsePartitionData(writer: Writer, message: Draft
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   if (version >= 2) {
     if (!(version >= 2) && (errorMessage === null)) throw nullIn("DescribeQuorumResponsePartitionData.errorMessage", version);

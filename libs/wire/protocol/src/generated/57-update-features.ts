@@ -116,7 +116,7 @@ export function readUpdateFeaturesResponse(reader: Reader, version: number): Upd
   reader.what = "UpdateFeaturesResponse";
   if (version < 0 || version > 2) throw versionError("UpdateFeaturesResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let results: UpdateFeaturesResponseUpdatableFeatureResult[] = [];
   if (version <= 1) {
@@ -145,7 +145,7 @@ export function writeUpdateFeaturesResponse(writer: Writer, message: Draft<Updat
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   const results = message.results;
@@ -163,7 +163,7 @@ export function writeUpdateFeaturesResponse(writer: Writer, message: Draft<Updat
 
 function readUpdateFeaturesResponseUpdatableFeatureResult(reader: Reader, _version: number): UpdateFeaturesResponseUpdatableFeatureResult {
   const feature: string = reader.compactString();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -180,7 +180,7 @@ function writeUpdateFeaturesResponseUpdatableFeatureResult(writer: Writer, messa
   const feature = message.feature;
   writer.compactString(feature ?? "");
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   writer.unknownTags(message.unknownTags);

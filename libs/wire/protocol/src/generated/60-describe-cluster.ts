@@ -69,7 +69,7 @@ export function readDescribeClusterResponse(reader: Reader, version: number): De
   reader.what = "DescribeClusterResponse";
   if (version < 0 || version > 2) throw versionError("DescribeClusterResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const endpointType: number = version >= 1 ? reader.int8() : 1;
   const clusterId: string = reader.compactString();
@@ -104,7 +104,7 @@ export function writeDescribeClusterResponse(writer: Writer, message: Draft<Desc
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const endpointType = message.endpointType;

@@ -184,7 +184,7 @@ function writeDescribeProducersResponseTopicResponse(writer: Writer, message: Dr
 
 function readDescribeProducersResponsePartitionResponse(reader: Reader, version: number): DescribeProducersResponsePartitionResponse {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let activeProducers: DescribeProducersResponseProducerState[];
   const activeProducersLength = reader.compactArrayLength(37, 136);
@@ -210,7 +210,7 @@ function writeDescribeProducersResponsePartitionResponse(writer: Writer, message
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const activeProducers = message.activeProducers;

@@ -105,7 +105,7 @@ export function writeDescribeTransactionsResponse(writer: Writer, message: Draft
 }
 
 function readDescribeTransactionsResponseTransactionState(reader: Reader, version: number): DescribeTransactionsResponseTransactionState {
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const transactionalId: string = reader.compactString();
   const transactionState: string = reader.compactString();
   const transactionTimeoutMs: number = reader.int32();
@@ -138,7 +138,7 @@ function readDescribeTransactionsResponseTransactionState(reader: Reader, versio
 
 function writeDescribeTransactionsResponseTransactionState(writer: Writer, message: Draft<DescribeTransactionsResponseTransactionState>, version: number): void {
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const transactionalId = message.transactionalId;
   writer.compactString(transactionalId ?? "");
   const transactionState = message.transactionState;

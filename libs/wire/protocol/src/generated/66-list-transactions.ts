@@ -97,7 +97,7 @@ export function readListTransactionsResponse(reader: Reader, version: number): L
   reader.what = "ListTransactionsResponse";
   if (version < 0 || version > 2) throw versionError("ListTransactionsResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownStateFilters: string[];
   const unknownStateFiltersLength = reader.compactArrayLength(1, 48);
   if (unknownStateFiltersLength < 0) throw reader.nullError("unknownStateFilters");
@@ -131,7 +131,7 @@ export function writeListTransactionsResponse(writer: Writer, message: Draft<Lis
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const unknownStateFilters = message.unknownStateFilters;
   if (unknownStateFilters === undefined) {
     writer.compactLength(0);

@@ -176,7 +176,7 @@ export function readConsumerGroupHeartbeatResponse(reader: Reader, version: numb
   reader.what = "ConsumerGroupHeartbeatResponse";
   if (version < 0 || version > 1) throw versionError("ConsumerGroupHeartbeatResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const memberId: string | null = reader.compactNullableString();
   const memberEpoch: number = reader.int32();
@@ -203,7 +203,7 @@ export function writeConsumerGroupHeartbeatResponse(writer: Writer, message: Dra
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const memberId = message.memberId;

@@ -133,7 +133,7 @@ export function writeConsumerGroupDescribeResponse(writer: Writer, message: Draf
 }
 
 function readConsumerGroupDescribeResponseDescribedGroup(reader: Reader, version: number): ConsumerGroupDescribeResponseDescribedGroup {
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const groupId: string = reader.compactString();
   const groupState: string = reader.compactString();
@@ -168,7 +168,7 @@ function readConsumerGroupDescribeResponseDescribedGroup(reader: Reader, version
 
 function writeConsumerGroupDescribeResponseDescribedGroup(writer: Writer, message: Draft<ConsumerGroupDescribeResponseDescribedGroup>, version: number): void {
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const groupId = message.groupId;

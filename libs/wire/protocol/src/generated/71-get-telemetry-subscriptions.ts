@@ -46,7 +46,7 @@ export function readGetTelemetrySubscriptionsResponse(reader: Reader, version: n
   reader.what = "GetTelemetrySubscriptionsResponse";
   if (version !== 0) throw versionError("GetTelemetrySubscriptionsResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const clientInstanceId: Uuid = reader.uuid();
   const subscriptionId: number = reader.int32();
   let acceptedCompressionTypes: number[];
@@ -90,7 +90,7 @@ export function writeGetTelemetrySubscriptionsResponse(writer: Writer, message: 
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const clientInstanceId = message.clientInstanceId;
   writer.uuid(clientInstanceId ?? ZERO_UUID);
   const subscriptionId = message.subscriptionId;

@@ -59,7 +59,7 @@ export function readPushTelemetryResponse(reader: Reader, version: number): Push
   reader.what = "PushTelemetryResponse";
   if (version !== 0) throw versionError("PushTelemetryResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
   const message: PushTelemetryResponse = {
@@ -75,7 +75,7 @@ export function writePushTelemetryResponse(writer: Writer, message: Draft<PushTe
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   writer.unknownTags(message.unknownTags);
 }
 

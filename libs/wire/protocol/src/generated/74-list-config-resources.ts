@@ -63,7 +63,7 @@ export function readListConfigResourcesResponse(reader: Reader, version: number)
   reader.what = "ListConfigResourcesResponse";
   if (version < 0 || version > 1) throw versionError("ListConfigResourcesResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   let configResources: ListConfigResourcesResponseConfigResource[];
   const configResourcesLength = reader.compactArrayLength(2, 88);
   if (configResourcesLength < 0) throw reader.nullError("configResources");
@@ -88,7 +88,7 @@ export function writeListConfigResourcesResponse(writer: Writer, message: Draft<
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const configResources = message.configResources;
   if (configResources === undefined) {
     writer.compactLength(0);

@@ -193,7 +193,7 @@ export function writeDescribeTopicPartitionsResponse(writer: Writer, message: Dr
 }
 
 function readDescribeTopicPartitionsResponseTopic(reader: Reader, version: number): DescribeTopicPartitionsResponseTopic {
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const name: string | null = reader.compactNullableString();
   const topicId: Uuid = reader.uuid();
   const isInternal: boolean = reader.bool();
@@ -222,7 +222,7 @@ function readDescribeTopicPartitionsResponseTopic(reader: Reader, version: numbe
 
 function writeDescribeTopicPartitionsResponseTopic(writer: Writer, message: Draft<DescribeTopicPartitionsResponseTopic>, version: number): void {
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const name = message.name;
   writer.compactNullableString(name === undefined ? "" : name);
   const topicId = message.topicId;
@@ -243,7 +243,7 @@ function writeDescribeTopicPartitionsResponseTopic(writer: Writer, message: Draf
 }
 
 function readDescribeTopicPartitionsResponsePartition(reader: Reader, _version: number): DescribeTopicPartitionsResponsePartition {
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const partitionIndex: number = reader.int32();
   const leaderId: number = reader.int32();
   const leaderEpoch: number = reader.int32();
@@ -310,7 +310,7 @@ function readDescribeTopicPartitionsResponsePartition(reader: Reader, _version: 
 
 function writeDescribeTopicPartitionsResponsePartition(writer: Writer, message: Draft<DescribeTopicPartitionsResponsePartition>, _version: number): void {
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const leaderId = message.leaderId;

@@ -119,7 +119,7 @@ export function readShareGroupHeartbeatResponse(reader: Reader, version: number)
   reader.what = "ShareGroupHeartbeatResponse";
   if (version !== 1) throw versionError("ShareGroupHeartbeatResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const memberId: string | null = reader.compactNullableString();
   const memberEpoch: number = reader.int32();
@@ -146,7 +146,7 @@ export function writeShareGroupHeartbeatResponse(writer: Writer, message: Draft<
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const memberId = message.memberId;

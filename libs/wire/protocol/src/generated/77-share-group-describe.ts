@@ -129,7 +129,7 @@ export function writeShareGroupDescribeResponse(writer: Writer, message: Draft<S
 }
 
 function readShareGroupDescribeResponseDescribedGroup(reader: Reader, version: number): ShareGroupDescribeResponseDescribedGroup {
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const groupId: string = reader.compactString();
   const groupState: string = reader.compactString();
@@ -164,7 +164,7 @@ function readShareGroupDescribeResponseDescribedGroup(reader: Reader, version: n
 
 function writeShareGroupDescribeResponseDescribedGroup(writer: Writer, message: Draft<ShareGroupDescribeResponseDescribedGroup>, version: number): void {
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const groupId = message.groupId;

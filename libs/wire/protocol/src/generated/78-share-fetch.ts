@@ -578,7 +578,7 @@ export function readShareFetchResponse(reader: Reader, version: number): ShareFe
   reader.what = "ShareFetchResponse";
   if (version < 1 || version > 2) throw versionError("ShareFetchResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const acquisitionLockTimeoutMs: number = reader.int32();
   let responses: ShareFetchResponseShareFetchableTopicResponse[];
@@ -636,7 +636,7 @@ export function writeShareFetchResponse(writer: Writer, message: Draft<ShareFetc
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const acquisitionLockTimeoutMs = message.acquisitionLockTimeoutMs;
@@ -718,7 +718,7 @@ function writeShareFetchResponseShareFetchableTopicResponse(writer: Writer, mess
 
 function readShareFetchResponsePartitionData(reader: Reader, version: number): ShareFetchResponsePartitionData {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const acknowledgeErrorCode: number = reader.int16();
   const acknowledgeErrorMessage: string | null = reader.compactNullableString();
@@ -765,7 +765,7 @@ function writeShareFetchResponsePartitionData(writer: Writer, message: Draft<Sha
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const acknowledgeErrorCode = message.acknowledgeErrorCode;

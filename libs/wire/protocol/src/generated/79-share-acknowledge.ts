@@ -310,7 +310,7 @@ export function readShareAcknowledgeResponse(reader: Reader, version: number): S
   reader.what = "ShareAcknowledgeResponse";
   if (version < 1 || version > 2) throw versionError("ShareAcknowledgeResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const acquisitionLockTimeoutMs: number = version >= 2 ? reader.int32() : 0;
   let responses: ShareAcknowledgeResponseShareAcknowledgeTopicResponse[];
@@ -348,7 +348,7 @@ export function writeShareAcknowledgeResponse(writer: Writer, message: Draft<Sha
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const acquisitionLockTimeoutMs = message.acquisitionLockTimeoutMs;
@@ -410,7 +410,7 @@ function writeShareAcknowledgeResponseShareAcknowledgeTopicResponse(writer: Writ
 
 function readShareAcknowledgeResponsePartitionData(reader: Reader, version: number): ShareAcknowledgeResponsePartitionData {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const currentLeader: ShareAcknowledgeResponseLeaderIdAndEpoch = readShareAcknowledgeResponseLeaderIdAndEpoch(reader, version);
   let unknownTags: TaggedField[] | null = null;
@@ -429,7 +429,7 @@ function writeShareAcknowledgeResponsePartitionData(writer: Writer, message: Dra
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const currentLeader = message.currentLeader;

@@ -113,7 +113,7 @@ export function readAddRaftVoterResponse(reader: Reader, version: number): AddRa
   reader.what = "AddRaftVoterResponse";
   if (version < 0 || version > 1) throw versionError("AddRaftVoterResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -131,7 +131,7 @@ export function writeAddRaftVoterResponse(writer: Writer, message: Draft<AddRaft
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   writer.unknownTags(message.unknownTags);

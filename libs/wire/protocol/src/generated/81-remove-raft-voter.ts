@@ -50,7 +50,7 @@ export function readRemoveRaftVoterResponse(reader: Reader, version: number): Re
   reader.what = "RemoveRaftVoterResponse";
   if (version !== 0) throw versionError("RemoveRaftVoterResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -68,7 +68,7 @@ export function writeRemoveRaftVoterResponse(writer: Writer, message: Draft<Remo
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   writer.unknownTags(message.unknownTags);

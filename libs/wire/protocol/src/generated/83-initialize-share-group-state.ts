@@ -250,7 +250,7 @@ function writeInitializeShareGroupStateResponseInitializeStateResult(writer: Wri
 
 function readInitializeShareGroupStateResponsePartitionResult(reader: Reader, _version: number): InitializeShareGroupStateResponsePartitionResult {
   const partition: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -267,7 +267,7 @@ function writeInitializeShareGroupStateResponsePartitionResult(writer: Writer, m
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   writer.unknownTags(message.unknownTags);

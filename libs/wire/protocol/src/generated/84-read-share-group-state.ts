@@ -308,7 +308,7 @@ function writeReadShareGroupStateResponseReadStateResult(writer: Writer, message
 
 function readReadShareGroupStateResponsePartitionResult(reader: Reader, version: number): ReadShareGroupStateResponsePartitionResult {
   const partition: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const stateEpoch: number = reader.int32();
   const startOffset: number = reader.int64();
@@ -358,7 +358,7 @@ function writeReadShareGroupStateResponsePartitionResult(writer: Writer, message
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const stateEpoch = message.stateEpoch;

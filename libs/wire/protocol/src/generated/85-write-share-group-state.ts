@@ -385,7 +385,7 @@ function writeWriteShareGroupStateResponseWriteStateResult(writer: Writer, messa
 
 function readWriteShareGroupStateResponsePartitionResult(reader: Reader, _version: number): WriteShareGroupStateResponsePartitionResult {
   const partition: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -402,7 +402,7 @@ function writeWriteShareGroupStateResponsePartitionResult(writer: Writer, messag
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   writer.unknownTags(message.unknownTags);

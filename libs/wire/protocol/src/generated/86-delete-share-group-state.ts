@@ -196,7 +196,7 @@ function writeDeleteShareGroupStateResponseDeleteStateResult(writer: Writer, mes
 
 function readDeleteShareGroupStateResponsePartitionResult(reader: Reader, _version: number): DeleteShareGroupStateResponsePartitionResult {
   const partition: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -213,7 +213,7 @@ function writeDeleteShareGroupStateResponsePartitionResult(writer: Writer, messa
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   writer.unknownTags(message.unknownTags);

@@ -205,7 +205,7 @@ function writeReadShareGroupStateSummaryResponseReadStateSummaryResult(writer: W
 
 function readReadShareGroupStateSummaryResponsePartitionResult(reader: Reader, version: number): ReadShareGroupStateSummaryResponsePartitionResult {
   const partition: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const stateEpoch: number = reader.int32();
   const leaderEpoch: number = reader.int32();
@@ -230,7 +230,7 @@ function writeReadShareGroupStateSummaryResponsePartitionResult(writer: Writer, 
   const partition = message.partition;
   writer.int32(partition ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const stateEpoch = message.stateEpoch;

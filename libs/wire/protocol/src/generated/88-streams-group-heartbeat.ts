@@ -690,7 +690,7 @@ export function readStreamsGroupHeartbeatResponse(reader: Reader, version: numbe
   reader.what = "StreamsGroupHeartbeatResponse";
   if (version < 0 || version > 1) throw versionError("StreamsGroupHeartbeatResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const memberId: string = reader.compactString();
   const memberEpoch: number = reader.int32();
@@ -779,7 +779,7 @@ export function writeStreamsGroupHeartbeatResponse(writer: Writer, message: Draf
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const memberId = message.memberId;

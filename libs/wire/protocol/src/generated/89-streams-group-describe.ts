@@ -218,7 +218,7 @@ export function writeStreamsGroupDescribeResponse(writer: Writer, message: Draft
 }
 
 function readStreamsGroupDescribeResponseDescribedGroup(reader: Reader, version: number): StreamsGroupDescribeResponseDescribedGroup {
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   const groupId: string = reader.compactString();
   const groupState: string = reader.compactString();
@@ -263,7 +263,7 @@ function readStreamsGroupDescribeResponseDescribedGroup(reader: Reader, version:
 
 function writeStreamsGroupDescribeResponseDescribedGroup(writer: Writer, message: Draft<StreamsGroupDescribeResponseDescribedGroup>, version: number): void {
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const groupId = message.groupId;

@@ -257,7 +257,7 @@ function readDescribeShareGroupOffsetsResponseGroup(reader: Reader, version: num
     for (let i = 0; i < topicsLength; i++) list.push(readDescribeShareGroupOffsetsResponseTopic(reader, version));
     topics = list;
   }
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let listsConfigKeys: boolean = false;
   let configKeys: string[] = [];
@@ -309,7 +309,7 @@ function writeDescribeShareGroupOffsetsResponseGroup(writer: Writer, message: Dr
     for (const item of topics) writeDescribeShareGroupOffsetsResponseTopic(writer, item, version);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const listsConfigKeys = message.listsConfigKeys;
@@ -388,7 +388,7 @@ function readDescribeShareGroupOffsetsResponsePartition(reader: Reader, version:
   const startOffset: number = reader.int64();
   const leaderEpoch: number = reader.int32();
   const lag: number = version >= 1 ? reader.int64() : -1;
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let waiting: number = -1;
   let running: number = -1;
@@ -464,7 +464,7 @@ function writeDescribeShareGroupOffsetsResponsePartition(writer: Writer, message
     writer.int64(lag ?? -1);
   }
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const waiting = message.waiting;

@@ -167,7 +167,7 @@ export function readAlterShareGroupOffsetsResponse(reader: Reader, version: numb
   reader.what = "AlterShareGroupOffsetsResponse";
   if (version !== 0) throw versionError("AlterShareGroupOffsetsResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let responses: AlterShareGroupOffsetsResponseTopic[];
   const responsesLength = reader.compactArrayLength(19, 168);
@@ -194,7 +194,7 @@ export function writeAlterShareGroupOffsetsResponse(writer: Writer, message: Dra
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const responses = message.responses;
@@ -248,7 +248,7 @@ function writeAlterShareGroupOffsetsResponseTopic(writer: Writer, message: Draft
 
 function readAlterShareGroupOffsetsResponsePartition(reader: Reader, _version: number): AlterShareGroupOffsetsResponsePartition {
   const partitionIndex: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -265,7 +265,7 @@ function writeAlterShareGroupOffsetsResponsePartition(writer: Writer, message: D
   const partitionIndex = message.partitionIndex;
   writer.int32(partitionIndex ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   writer.unknownTags(message.unknownTags);

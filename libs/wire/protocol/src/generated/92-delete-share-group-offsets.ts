@@ -89,7 +89,7 @@ export function readDeleteShareGroupOffsetsResponse(reader: Reader, version: num
   reader.what = "DeleteShareGroupOffsetsResponse";
   if (version !== 0) throw versionError("DeleteShareGroupOffsetsResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let responses: DeleteShareGroupOffsetsResponseTopic[];
   const responsesLength = reader.compactArrayLength(21, 176);
@@ -116,7 +116,7 @@ export function writeDeleteShareGroupOffsetsResponse(writer: Writer, message: Dr
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   const responses = message.responses;
@@ -133,7 +133,7 @@ export function writeDeleteShareGroupOffsetsResponse(writer: Writer, message: Dr
 function readDeleteShareGroupOffsetsResponseTopic(reader: Reader, _version: number): DeleteShareGroupOffsetsResponseTopic {
   const topicName: string = reader.compactString();
   const topicId: Uuid = reader.uuid();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -153,7 +153,7 @@ function writeDeleteShareGroupOffsetsResponseTopic(writer: Writer, message: Draf
   const topicId = message.topicId;
   writer.uuid(topicId ?? ZERO_UUID);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   writer.unknownTags(message.unknownTags);

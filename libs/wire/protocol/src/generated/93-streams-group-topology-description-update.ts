@@ -266,7 +266,7 @@ export function readStreamsGroupTopologyDescriptionUpdateResponse(reader: Reader
   reader.what = "StreamsGroupTopologyDescriptionUpdateResponse";
   if (version !== 0) throw versionError("StreamsGroupTopologyDescriptionUpdateResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -284,7 +284,7 @@ export function writeStreamsGroupTopologyDescriptionUpdateResponse(writer: Write
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage ?? null);
   writer.unknownTags(message.unknownTags);

@@ -39,7 +39,7 @@ export function readUnregisterControllerResponse(reader: Reader, version: number
   reader.what = "UnregisterControllerResponse";
   if (version !== 0) throw versionError("UnregisterControllerResponse", version);
   const throttleTimeMs: number = reader.int32();
-  const errorCode: number = reader.int16();
+  const errorCode: number = reader.errorCode();
   const errorMessage: string | null = reader.compactNullableString();
   let unknownTags: TaggedField[] | null = null;
   unknownTags = reader.unknownTags();
@@ -57,7 +57,7 @@ export function writeUnregisterControllerResponse(writer: Writer, message: Draft
   const throttleTimeMs = message.throttleTimeMs;
   writer.int32(throttleTimeMs ?? 0);
   const errorCode = message.errorCode;
-  writer.int16(errorCode ?? 0);
+  writer.errorCode(errorCode ?? 0);
   const errorMessage = message.errorMessage;
   writer.compactNullableString(errorMessage === undefined ? "" : errorMessage);
   writer.unknownTags(message.unknownTags);
