@@ -136,7 +136,7 @@ export async function keyAfter(
   return (await table.firstRow(`SELECT ${texts.join(", ")} FROM (${row}) bound`))?.map(String);
 }
 
-/** The sum of 60 bits of each row's MD5, which does not depend on the order of the rows. */
+/** The sum of 60 bits of each row's SHA-256, which does not depend on the order of the rows. Not every server has MD5. */
 export async function checksumOf(
   table: SummedTable,
   { range, others }: { range: KeyRange; others: readonly SummedColumn[] },
@@ -146,8 +146,8 @@ export async function checksumOf(
   const row = concat(dialect, fields);
   const hash =
     dialect === "mysql"
-      ? `CAST(CONV(SUBSTR(MD5(${row}), 1, 15), 16, 10) AS UNSIGNED)`
-      : `('x' || substr(md5(convert_to(${row}, 'UTF8')), 1, 15))::bit(60)::bigint`;
+      ? `CAST(CONV(SUBSTR(SHA2(${row}, 256), 1, 15), 16, 10) AS UNSIGNED)`
+      : `('x' || substr(encode(sha256(convert_to(${row}, 'UTF8')), 'hex'), 1, 15))::bit(60)::bigint`;
   // A row without a hash counts as a random number, so that it never passes for equal.
   const term = `coalesce(${hash}, ${randomInt(2 ** 47)})`;
   const [rows, sum] = (await table.firstRow(

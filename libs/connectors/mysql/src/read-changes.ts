@@ -2,6 +2,7 @@
 import type { SourceItem } from "@moldau/connect";
 import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
 import { dumpTransactions, PositionLostError } from "./binlog/dump";
+import { hasFailedOver, withFileId } from "./binlog/lineage";
 import { ChangeStream } from "./capture/change-stream";
 import { formatOffset, type Offset, parseOffset } from "./capture/offset";
 import { createSelection } from "./capture/selection";
@@ -43,6 +44,11 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
     const task = { ...server, snapshots: new IncrementalSnapshots(context, selection.capture, chunks) };
     await task.snapshots.listen();
     try {
+      // The topics can have changes from after the offset, which the new server may lack.
+      if (offset && continuesFrom(context.config, offset) && (await hasFailedOver(task, offset)))
+        selection.capture.states.repairs?.suspectAll(
+          "The database has failed over, and may have lost its last commits",
+        );
       yield* readFrom(task, offset);
     } catch (error) {
       if (error instanceof PositionLostError && context.tableTopics) {
@@ -64,6 +70,10 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
   } finally {
     connection.close();
   }
+}
+
+function continuesFrom({ "snapshot.mode": mode }: ReadContext["config"], offset: Offset): boolean {
+  return offset.snapshot !== undefined || (mode !== "always" && mode !== "initial_only");
 }
 
 async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator<SourceItem[]> {
@@ -96,10 +106,10 @@ async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator
 async function* startWithoutRows(task: Task): AsyncGenerator<SourceItem[], Offset> {
   const { context, selection, settings, connection, catalog } = task;
   if (context.config["snapshot.mode"] === "never") return startOfBinlog(connection, settings);
-  const end = await endOfBinlog(connection, settings);
+  const end = await withFileId(task, await endOfBinlog(connection, settings));
   const position = { ...end, schemaVersion: (await openHistory(task, end)).mark };
   yield* describeTables(task, { position, tables: (await catalog.tables()).filter((id) => selection.hasTable(id)) });
   const { sourcePartition } = selection.capture;
-  yield [{ sourcePartition, sourceOffset: formatOffset(position), endsTransaction: true }];
+  yield [{ sourcePartition, sourceOffset: formatOffset(position), endsTransaction: true, isBarrier: true }];
   return position;
 }

@@ -6,8 +6,13 @@ describe("offsets", () => {
   it("reads what it writes", () => {
     const snapshot = { tableOid: 16_400, lastKey: [["id", 'a"b']] as const };
     const change = { txId: 7, lsn: 90, ordinal: 3 };
-    expect(parseOffset(commitOffset(100))).toEqual({ lsn: 100 });
-    expect(parseOffset(changeOffset(100, change, "INSERT", snapshot))).toEqual({ lsn: 100, change, snapshot });
+    const history = {
+      timeline: { systemId: "7598321456987412365", number: 2 },
+      lastCommit: { lsn: 80, timeMicros: 5 },
+    };
+    const scope = { ...history, snapshot };
+    expect(parseOffset(commitOffset(100, history))).toEqual({ lsn: 100, ...history });
+    expect(parseOffset(changeOffset(100, change, "INSERT", scope))).toEqual({ lsn: 100, change, ...scope });
   });
 
   it.each([

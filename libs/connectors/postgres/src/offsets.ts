@@ -1,4 +1,5 @@
-// Source offsets. They have the fields of Debezium's PostgresOffsetContext, and two more during a snapshot.
+// Source offsets. They have the fields of Debezium's PostgresOffsetContext, two more during a snapshot, and
+// those that identify the server's history.
 import { ConfigError, type Position } from "@moldau/connect";
 import type { Lsn } from "./lsn";
 
@@ -17,7 +18,27 @@ export interface SnapshotProgress {
   readonly lastKey?: readonly (readonly [string, string])[] | undefined;
 }
 
-export interface Offset {
+/** A position means the same on two servers only up to the point at which their timelines fork. */
+export interface Timeline {
+  readonly systemId: string;
+  readonly number: number;
+}
+
+/** A commit that the stream has delivered. Without a time, it is the position at which the stream began. */
+export interface Commit {
+  /** The end of its record. */
+  readonly lsn: Lsn;
+  readonly timeMicros?: number | undefined;
+}
+
+/** Identifies the WAL that an offset refers to. Debezium's offsets have none of it. */
+export interface History {
+  readonly timeline?: Timeline | undefined;
+  /** The stream has no commit between this one and the offset. */
+  readonly lastCommit?: Commit | undefined;
+}
+
+export interface Offset extends History {
   /** All transactions that committed before this position are complete. */
   readonly lsn: Lsn;
   /** The last change that was read from an incomplete transaction. */
@@ -45,8 +66,11 @@ export function parseOffset(stored: Position): Offset {
   const ordinal = messageType === "MESSAGE" ? 0 : (integer("lsn_events_processed") ?? 1);
   const isInSnapshot =
     Boolean(stored.snapshot) && stored.snapshot_completed !== true && stored.last_snapshot_record !== true;
+  const [timeline, commitLsn, timeMicros] = ["timeline", "last_commit_lsn", "last_commit_us"].map(integer);
   return {
     lsn,
+    timeline: timeline === undefined ? undefined : { systemId: String(stored.system_id), number: timeline },
+    lastCommit: commitLsn === undefined ? undefined : { lsn: commitLsn, timeMicros },
     change: isInTransaction ? { txId, lsn: changeLsn, ordinal } : undefined,
     snapshot: isInSnapshot
       ? { tableOid: integer("snapshot_table") ?? 0, lastKey: parseKey(stored.snapshot_key) }
@@ -67,9 +91,12 @@ function parseKey(text: Position[string] | undefined): SnapshotProgress["lastKey
   throw new ConfigError('The field snapshot_key of the offset must be JSON text such as [["id","42"]].');
 }
 
+/** What an offset has besides its position. */
+export type OffsetScope = History & Pick<Offset, "snapshot">;
+
 /** The offset between two transactions. */
-export function commitOffset(lsn: Lsn, snapshot?: SnapshotProgress): Position {
-  return withSnapshot({ lsn, lsn_proc: lsn, lsn_commit: lsn, messageType: "COMMIT" }, snapshot);
+export function commitOffset(lsn: Lsn, scope: OffsetScope): Position {
+  return withScope({ lsn, lsn_proc: lsn, lsn_commit: lsn, messageType: "COMMIT" }, scope);
 }
 
 /** The offset after a change. `commitLsn` is the offset before its transaction. */
@@ -77,15 +104,25 @@ export function changeOffset(
   commitLsn: Lsn,
   { txId, lsn, ordinal }: ChangePosition,
   messageType: string,
-  snapshot?: SnapshotProgress,
+  scope: OffsetScope,
 ): Position {
-  return withSnapshot(
+  return withScope(
     { lsn, lsn_proc: lsn, lsn_commit: commitLsn, lsn_events_processed: ordinal, txId, messageType },
-    snapshot,
+    scope,
   );
 }
 
-function withSnapshot(offset: Position, snapshot: SnapshotProgress | undefined): Position {
+/** Adds the fields in place, because each record has an offset. */
+function withScope(
+  offset: Record<string, Position[string]>,
+  { timeline, lastCommit, snapshot }: OffsetScope,
+): Position {
+  if (timeline) {
+    offset.system_id = timeline.systemId;
+    offset.timeline = timeline.number;
+  }
+  if (lastCommit) offset.last_commit_lsn = lastCommit.lsn;
+  if (lastCommit?.timeMicros) offset.last_commit_us = lastCommit.timeMicros;
   if (snapshot === undefined) return offset;
   return {
     ...offset,

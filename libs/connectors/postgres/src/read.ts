@@ -7,6 +7,7 @@
 import { ConfigError, type SourceContext, type SourceItem } from "@moldau/connect";
 import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
 import { untilRestored } from "./catalog/activity";
+import { hasOtherCommits, readHistory, type ServerHistory } from "./catalog/history";
 import { findPublication } from "./catalog/publication";
 import { readAddedTables, reviewPublication } from "./catalog/publication-review";
 import { checkServer } from "./catalog/server";
@@ -22,7 +23,7 @@ import { commitOffset, type Offset, parseOffset } from "./offsets";
 import { catchUpFilter } from "./snapshot/catch-up";
 import { Snapshot } from "./snapshot/snapshot";
 import { TableChunks } from "./snapshot/table-chunks";
-import { planStart } from "./start-plan";
+import { mayHaveLostCommits, planStart } from "./start-plan";
 import { SideConnection } from "./stream/side-connection";
 import { streamChanges, type StreamScope } from "./stream/stream-changes";
 
@@ -58,10 +59,11 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
   const side = new SideConnection(context);
   const snapshots = new IncrementalSnapshots(context, capture, new TableChunks(task, side, { isInStream: true }));
   const scope = { ...task, side, snapshots };
+  const history = await readHistory(context);
   await snapshots.listen();
   for (let offset = stored; ; offset ??= { lsn: serverLsn }) {
     try {
-      return yield* readFrom(scope, offset, serverLsn);
+      return yield* readFrom(scope, offset, { serverLsn, history });
     } catch (error) {
       if (!config.capture || !isPublicationLost(error, config)) throw error;
     }
@@ -72,8 +74,13 @@ async function* readWithSlot(task: TaskScope, stored: Offset | undefined, server
   }
 }
 
-async function* readFrom(scope: StreamScope, stored: Offset | undefined, serverLsn: Lsn): Batches {
+async function* readFrom(
+  scope: StreamScope,
+  stored: Offset | undefined,
+  server: { serverLsn: Lsn; history: ServerHistory },
+): Batches {
   const { context, config, capture, side, snapshots } = scope;
+  const { timeline } = server.history;
   const { slot, plan } = await Connection.use(context, "sql", async (connection) => {
     // The server decodes with the catalog of each change's time, so a new publication would not make the slot usable again.
     if (config.capture && stored && !(await findPublication(connection, config))) {
@@ -84,7 +91,8 @@ async function* readFrom(scope: StreamScope, stored: Offset | undefined, serverL
     // A new connector must not change the publication of the connector that owns the slot.
     const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
     if (conflict) throw new ConfigError(conflict, { key: "slot.name" });
-    const plan = planStart({ config, stored, slot, serverLsn });
+    const isRestored = stored && slot && (await hasOtherCommits(connection, config, { stored, slot }));
+    const plan = planStart({ config, stored, slot, ...server, hasOtherCommits: isRestored ?? false });
     const isNew = stored === undefined || (plan.takesSnapshot && !stored.snapshot);
     const added = await reviewPublication(scope, connection, isNew ? "first-start" : "restart");
     if (!isNew) readAddedTables(scope, added, snapshots);
@@ -94,8 +102,10 @@ async function* readFrom(scope: StreamScope, stored: Offset | undefined, serverL
     context.log.warn(`${plan.warning} The tables are compared with their topics, and repaired.`);
     capture.states.repairs?.suspectAll("The capture has missed a part of the database's log");
   } else if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
+  if (stored && !plan.warning && mayHaveLostCommits(stored, server.history, context))
+    capture.states.repairs?.suspectAll("The database has failed over, and may have lost its last commits");
 
-  const resumed = plan.kind === "continue" ? plan.from : undefined;
+  const resumed = plan.kind === "continue" ? { ...plan.from, timeline } : undefined;
   if (resumed && !plan.takesSnapshot) {
     context.log.info(`Streaming continues at ${formatLsn(resumed.lsn)}.`);
     return yield* streamChanges(scope, { from: { ...resumed, previousCommitLsn: stored?.lsn } });
@@ -107,7 +117,9 @@ async function* readFrom(scope: StreamScope, stored: Offset | undefined, serverL
     const exported = await (resumed ? createTemporarySlot(replication) : createSlot(replication, config));
     return {
       lsn: exported.lsn,
-      snapshot: plan.takesSnapshot ? await Snapshot.open(scope, exported, resumed?.snapshot) : undefined,
+      snapshot: plan.takesSnapshot
+        ? await Snapshot.open(scope, { ...exported, timeline }, resumed?.snapshot)
+        : undefined,
     };
   });
   try {
@@ -127,8 +139,10 @@ async function* readFrom(scope: StreamScope, stored: Offset | undefined, serverL
   context.log.info(`Streaming starts at ${formatLsn(lsn)}.`);
   // The old offset must not be taken for a position in the new slot.
   if (plan.warning && config.capture)
-    yield [{ sourcePartition: capture.sourcePartition, sourceOffset: commitOffset(lsn), isBarrier: true }];
-  yield* streamChanges(scope, { from: { lsn } });
+    yield [
+      { sourcePartition: capture.sourcePartition, sourceOffset: commitOffset(lsn, { timeline }), isBarrier: true },
+    ];
+  yield* streamChanges(scope, { from: { lsn, timeline } });
 }
 
 /** Reads only a snapshot, for `snapshot.mode=initial_only` and for dry runs. It creates nothing on the server. */

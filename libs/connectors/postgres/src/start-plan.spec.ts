@@ -1,11 +1,13 @@
 import type { Properties } from "@moldau/connect";
-import { planStart, type StartState } from "./start-plan";
+import { mayHaveLostCommits, planStart, type StartState } from "./start-plan";
 import { testConfig } from "./testing/test-scope";
 
 const slot = { confirmedLsn: 100, isInvalidated: false };
+const history = { timeline: { systemId: "a", number: 3 }, forks: new Map([[1, 200]]) };
+const storedOn = (systemId: string, number: number, lsn = 200) => ({ lsn, timeline: { systemId, number } });
 
 function plan(state: Partial<StartState>, properties?: Properties) {
-  return planStart({ config: testConfig(properties), stored: { lsn: 200 }, slot, serverLsn: 300, ...state });
+  return planStart({ config: testConfig(properties), stored: { lsn: 200 }, slot, serverLsn: 300, history, ...state });
 }
 
 describe("planStart", () => {
@@ -24,6 +26,16 @@ describe("planStart", () => {
     });
   });
 
+  it("continues after a failover that has kept the offset, and doubts whatever may lie beyond it", () => {
+    const stored = storedOn("a", 1);
+    expect(plan({ stored })).toEqual({ kind: "continue", takesSnapshot: false, from: stored });
+    const change = { txId: 1, lsn: 190, ordinal: 1 };
+    expect(mayHaveLostCommits(stored, history, { isExactlyOnce: true })).toBe(false);
+    expect(mayHaveLostCommits({ ...stored, change }, history, { isExactlyOnce: true })).toBe(true);
+    expect(mayHaveLostCommits(stored, history, { isExactlyOnce: false })).toBe(true);
+    expect(mayHaveLostCommits(storedOn("a", 3), history, { isExactlyOnce: false })).toBe(false);
+  });
+
   it("resumes an incomplete snapshot, unless snapshots have been turned off", () => {
     const stored = { lsn: 200, snapshot: { tableOid: 5 } };
     expect(plan({ stored })).toEqual({ kind: "continue", takesSnapshot: true, from: stored });
@@ -38,6 +50,10 @@ describe("planStart", () => {
     [/does not exist/, { slot: undefined }],
     [/invalidated/, { slot: { ...slot, isInvalidated: true } }],
     [/restored or replaced/, { serverLsn: 150 }],
+    [/another system identifier/, { stored: storedOn("b", 3) }],
+    [/discarded the WAL after 0\/C8/, { stored: storedOn("a", 1, 201) }],
+    [/does not descend/, { stored: storedOn("a", 2) }],
+    [/other commits/, { hasOtherCommits: true }],
     [/recreated/, { slot: { ...slot, confirmedLsn: 201 } }],
   ])("reports lost changes: %s", (cause, state) => {
     expect(() => plan(state)).toThrow(cause);

@@ -1,5 +1,6 @@
 // Decides where a task starts, from its stored offset and the state of the replication slot.
 import { ConfigError } from "@moldau/connect";
+import type { ServerHistory } from "./catalog/history";
 import type { Slot } from "./catalog/slot";
 import type { PostgresConfig } from "./config";
 import { formatLsn, type Lsn } from "./lsn";
@@ -19,13 +20,40 @@ export interface StartState {
   readonly slot: Slot | undefined;
   /** The end of the server's WAL. */
   readonly serverLsn: Lsn;
+  readonly history: ServerHistory;
+  /** The slot has other commits before the offset than the connector has read. */
+  readonly hasOtherCommits?: boolean;
+}
+
+/**
+ * Whether the server has failed over since the offset, and the topics may have changes from after the fork although the offset
+ * lies before it.
+ */
+export function mayHaveLostCommits(
+  stored: Offset,
+  history: ServerHistory,
+  { isExactlyOnce }: { readonly isExactlyOnce?: boolean | undefined },
+): boolean {
+  const hasFailedOver = stored.timeline !== undefined && stored.timeline.number !== history.timeline.number;
+  return hasFailedOver && (!isExactlyOnce || stored.change !== undefined);
+}
+
+/** Returns why the server's WAL does not contain the offset, if it does not. */
+function forkBefore({ lsn, timeline }: Offset, { timeline: current, forks }: ServerHistory): string | undefined {
+  if (timeline === undefined) return undefined;
+  if (timeline.systemId !== current.systemId) return "the server has another system identifier, so it was replaced";
+  if (timeline.number === current.number) return undefined;
+  const fork = forks.get(timeline.number);
+  if (fork === undefined)
+    return `the server's timeline ${current.number} does not descend from the timeline ${timeline.number}`;
+  return fork < lsn ? `a failover or a restore has discarded the WAL after ${formatLsn(fork)}` : undefined;
 }
 
 /**
  * Chooses between the existing slot and a new one, and decides whether a snapshot is needed.
  * @throws ConfigError if changes after the stored offset are no longer available
  */
-export function planStart({ config, stored, slot, serverLsn }: StartState): StartPlan {
+export function planStart({ config, stored, slot, serverLsn, history, hasOtherCommits }: StartState): StartPlan {
   const mode = config["snapshot.mode"];
   const allowsSnapshot = mode !== "never" && mode !== "no_data";
   const name = config["slot.name"];
@@ -51,11 +79,14 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
     const remedy = "To take a new snapshot, set snapshot.mode to when_needed, or reset the connector's offsets.";
     throw new ConfigError(`${problem} ${remedy}${otherRemedy}`, { key: "slot.name" });
   };
+  const fork = forkBefore(stored, history);
+  if (fork) return planAfterGap(fork);
   if (slot === undefined) return planAfterGap(`the replication slot ${name} does not exist`);
   if (slot.isInvalidated)
     return planAfterGap(`the server has invalidated the replication slot ${name} (see max_slot_wal_keep_size)`);
   if (stored.lsn > serverLsn)
     return planAfterGap(`the WAL ends at ${formatLsn(serverLsn)}, so the server was restored or replaced`);
+  if (hasOtherCommits) return planAfterGap("the server has other commits before it, so it was restored");
 
   const snapshot = allowsSnapshot ? stored.snapshot : undefined;
   const takesSnapshot = snapshot !== undefined || mode === "always";
@@ -67,5 +98,6 @@ export function planStart({ config, stored, slot, serverLsn }: StartState): Star
     return planAfterGap(`${ahead}, so it was recreated or another client has read from it`, skip);
   }
   const warning = `The changes after the stored offset ${formatLsn(stored.lsn)} are skipped, because ${ahead}.`;
-  return { kind: "continue", takesSnapshot, from: { ...stored, lsn: slot.confirmedLsn, snapshot }, warning };
+  const from = { ...stored, lsn: slot.confirmedLsn, lastCommit: undefined, snapshot };
+  return { kind: "continue", takesSnapshot, from, warning };
 }

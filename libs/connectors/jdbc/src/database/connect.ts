@@ -61,7 +61,7 @@ export type ConnectionContext = Context<ConfigOf<typeof connectionKeys>>;
 /** Connects, and loads the driver on first use. With `writes` and several hosts, it uses the first host that is not read-only. */
 export async function connect(
   { config, access, signal, log }: ConnectionContext,
-  { writes = false } = {},
+  { writes = false, hasIsoIntervals = false } = {},
 ): Promise<Database> {
   const url = parseJdbcUrl(config["connection.url"]);
   for (const name of url.unusedParameters) log.warn(`The parameter ${name} of connection.url has no effect in Moldau.`);
@@ -73,6 +73,7 @@ export async function connect(
     user,
     password: config["connection.password"] ?? url.password ?? "",
     tls: await databaseTls(access, url.tlsMode, url.tlsFiles),
+    hasIsoIntervals,
     access,
     signal,
   };

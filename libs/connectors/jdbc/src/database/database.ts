@@ -1,5 +1,5 @@
 // What the source and the sink need from a database. Names and values enter statements only through `quote` and `literal`.
-import { ConfigError, DataError } from "@moldau/connect";
+import { ConfigError, DataError, errorKindOf } from "@moldau/connect";
 import type { ForeignKey } from "@moldau/connectors-kit";
 
 export interface TableName {
@@ -127,6 +127,16 @@ export interface Rows {
   readonly rows: readonly (readonly Cell[])[];
 }
 
+export interface Lock {
+  release(): Promise<void>;
+}
+
+/** Handles the error of a statement that takes a lock. A server without advisory locks rejects it. */
+export function unlessUnsupported(error: unknown): Lock {
+  if (errorKindOf(error) !== "config") throw error;
+  return { release: () => Promise.resolve() };
+}
+
 /** One connection. Methods throw a DataError for a value, a RetriableError for an outage, and otherwise a ConfigError. */
 export interface Database {
   readonly dialect: "postgresql" | "mysql";
@@ -152,8 +162,13 @@ export interface Database {
   ties(table: TableName): Promise<Ties>;
   /** Returns the foreign keys within one namespace. */
   foreignKeys(namespace: string | undefined): Promise<ForeignKey[]>;
-  /** Turns the checks and actions of foreign keys on or off for this connection. */
+  /** Turns the checks and actions of foreign keys on or off. Call it in a transaction, and turn them on again before its end. */
   checkForeignKeys(isOn: boolean): Promise<void>;
+  /**
+   * Takes an advisory lock that ends with the connection at the latest, or returns undefined if another session holds it.
+   * `digest` has 16 hex digits. On a server without such locks, such as a Galera node, it locks nothing.
+   */
+  lock(digest: string, options: { waits: boolean }): Promise<Lock | undefined>;
   /** The clause of ALTER TABLE that gives a column another type, or lets it be null. */
   alteration(table: TableName, column: Column, change: ColumnType | "nullable"): Promise<string>;
   tables(): Promise<(Required<TableName> & { readonly isView: boolean; readonly isPartitioned?: boolean })[]>;

@@ -12,6 +12,8 @@ export interface Login extends JdbcUrl {
   readonly password: string;
   readonly tls: DatabaseTls;
   readonly access: Access;
+  /** PostgreSQL returns intervals in the form of ISO 8601. */
+  readonly hasIsoIntervals: boolean;
   /** Closes the connection, also during a statement. */
   readonly signal: AbortSignal;
 }

@@ -11,11 +11,13 @@ import {
   type ColumnType,
   ConstraintError,
   type Database,
+  type Lock,
   quoteTable,
   type Rows,
   TableLimitError,
   type TableName,
   type Ties,
+  unlessUnsupported,
 } from "./database";
 import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types";
@@ -27,6 +29,7 @@ import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types"
 const SESSION =
   "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO', net_write_timeout = 2147483";
 const MARIADB_SCALE_MAX = 38;
+const DAY_SECONDS = 86_400;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 const DATE_KINDS = new Set(["date", "timestamp", "instant"]);
 
@@ -219,6 +222,16 @@ class Mysql implements Database {
 
   async checkForeignKeys(isOn: boolean): Promise<void> {
     await this.query(`SET foreign_key_checks = ${isOn ? "DEFAULT" : 0}`);
+  }
+
+  async lock(digest: string, { waits }: { waits: boolean }): Promise<Lock | undefined> {
+    try {
+      const [row] = await this.rows(`SELECT GET_LOCK('moldau ${digest}', ${waits ? DAY_SECONDS : 0})`);
+      if (row![0] === "0") return undefined;
+    } catch (error) {
+      return unlessUnsupported(error);
+    }
+    return { release: async () => void (await this.query(`SELECT RELEASE_LOCK('moldau ${digest}')`)) };
   }
 
   /** MODIFY replaces the whole definition, so it must repeat the column's other attributes. */

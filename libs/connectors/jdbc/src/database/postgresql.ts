@@ -1,7 +1,10 @@
 /**
  * Implements `Database` for PostgreSQL with the driver pg: quoting, statements, queries of the catalog, and the classification
  * of the server's errors. The driver returns all values as text, so a boolean is "t" or "f".
+ *
+ * No setting or lock outlasts a transaction, because a pool such as PgBouncer gives the session to another client after each.
  */
+import { setTimeout as delay } from "node:timers/promises";
 import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/connect";
 import { checkedSocket, type ForeignKey } from "@moldau/connectors-kit";
 import pg from "pg";
@@ -14,14 +17,17 @@ import {
   type Database,
   integerRange,
   LiteralError,
+  type Lock,
   quoteTable,
   type Rows,
   type TableName,
   type Ties,
+  unlessUnsupported,
 } from "./database";
 import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
 
 const NAME_BYTES_MAX = 63;
+const LOCK_PAUSE_MS = 100;
 /** The modifier of a type with a variable length includes the length of its header. */
 const HEADER_BYTES = 4;
 /** The OIDs of `char` and `varchar`. */
@@ -54,8 +60,8 @@ const TYPES = {
   interval: ["interval", 1186],
 } as const;
 
-export async function connectPostgresql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Database> {
-  const { host, port, database, user, password, tlsMode, currentSchema } = login;
+export async function connectPostgresql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Postgresql> {
+  const { host, port, database, user, password, tlsMode } = login;
   const client = new pg.Client({
     stream: () => checkedSocket(login.access, login),
     host,
@@ -74,10 +80,6 @@ export async function connectPostgresql(login: Login, usesTls = login.tlsMode !=
   const connection = new Postgresql(client, login);
   try {
     await client.connect();
-    await client.query(
-      "SET TimeZone = 'UTC'; SET DateStyle = 'ISO'; SET extra_float_digits = 3; SET bytea_output = 'hex'",
-    );
-    if (currentSchema) await client.query("SELECT set_config('search_path', $1, false)", [currentSchema]);
     return connection;
   } catch (error) {
     connection.close();
@@ -90,12 +92,16 @@ export async function connectPostgresql(login: Login, usesTls = login.tlsMode !=
 class Postgresql implements Database {
   readonly dialect = "postgresql";
   readonly name: string;
+  /** The statements with which each transaction begins. */
+  private readonly settings: string;
+  private readonly lockHolders = new Set<Postgresql>();
 
   constructor(
     private readonly client: pg.Client,
     private readonly login: Login,
   ) {
     this.name = login.database;
+    this.settings = localSettings(login);
     // The next statement reports a connection that was lost while it was idle.
     client.on("error", () => undefined);
     login.signal.addEventListener("abort", this.close);
@@ -104,6 +110,7 @@ class Postgresql implements Database {
   readonly close = (): void => {
     this.login.signal.removeEventListener("abort", this.close);
     this.client.end().catch(() => undefined);
+    for (const holder of this.lockHolders) holder.close();
   };
 
   quote(name: string): string {
@@ -137,9 +144,10 @@ class Postgresql implements Database {
   }
 
   copyIn(sql: string, chunks: readonly Buffer[]): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.client.query(new CopyIn(sql, chunks, { resolve, reject: (error) => reject(classify(error, this.login)) }));
-    });
+    return this.send(
+      sql,
+      (text) => new Promise((resolve, reject) => void this.client.query(new CopyIn(text, chunks, { resolve, reject }))),
+    );
   }
 
   async rows(sql: string): Promise<Cell[][]> {
@@ -247,7 +255,37 @@ class Postgresql implements Database {
 
   /** PostgreSQL's own subscribers use this setting too. */
   async checkForeignKeys(isOn: boolean): Promise<void> {
-    await this.query(`SET session_replication_role = ${isOn ? "DEFAULT" : "replica"}`);
+    await this.query(`SET LOCAL session_replication_role = ${isOn ? "DEFAULT" : "replica"}`);
+  }
+
+  /** The lock must outlast this connection's transactions, so a transaction on a second connection holds it. */
+  async lock(digest: string, { waits }: { waits: boolean }): Promise<Lock | undefined> {
+    const holder = await connectPostgresql(this.login);
+    this.lockHolders.add(holder);
+    const release = async (): Promise<void> => {
+      holder.client.off("error", this.close);
+      this.lockHolders.delete(holder);
+      await holder.query("ROLLBACK").catch(() => undefined);
+      holder.close();
+    };
+    // At a higher level, the transaction would keep a snapshot, and so hold back VACUUM.
+    const attempt = `BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL idle_in_transaction_session_timeout = 0;
+      SELECT set_config('transaction_timeout', '0', true) WHERE current_setting('transaction_timeout', true) <> '0';
+      SELECT WHERE pg_try_advisory_xact_lock(${BigInt(`0x${digest.slice(1)}`)})`;
+    try {
+      // A statement that waited would occupy a connection of the pool, which the lock's owner may need.
+      while ((await holder.execute(attempt)) === 0) {
+        if (!waits) return void (await release());
+        await holder.query("ROLLBACK");
+        await delay(LOCK_PAUSE_MS);
+      }
+    } catch (error) {
+      await release();
+      return unlessUnsupported(error);
+    }
+    // No work may continue without the lock.
+    holder.client.on("error", this.close);
+    return { release };
   }
 
   /** A direct cast would round a float to 15 digits. */
@@ -277,13 +315,41 @@ class Postgresql implements Database {
     return rows.map(([json]) => JSON.parse(json!) as T);
   }
 
-  private async query(text: string): Promise<pg.QueryArrayResult<(string | null)[]>> {
+  /** Returns the result of the last statement. */
+  private async query(sql: string): Promise<pg.QueryArrayResult<(string | null)[]>> {
+    const results = await this.send(sql, (text) => this.client.query<(string | null)[]>({ text, rowMode: "array" }));
+    return [results].flat().at(-1)!;
+  }
+
+  /** The statements of one message form one transaction, which a BEGIN among them keeps open. */
+  private async send<T>(sql: string, submit: (text: string) => Promise<T>): Promise<T> {
+    // The status I means idle, outside a transaction.
+    const text = this.client.getTransactionStatus() === "I" ? this.settings + sql : sql;
     try {
-      return await this.client.query<(string | null)[]>({ text, rowMode: "array" });
+      return await submit(text);
     } catch (error) {
+      // The driver reports an error before it has received the status that follows.
+      await this.client.query("").catch(() => undefined);
       throw classify(error, this.login, text);
     }
   }
+}
+
+/** The settings on which the text of values and the meaning of names depend. */
+function localSettings({ currentSchema = "", hasIsoIntervals }: Login): string {
+  // As in SQL, only a name in double quotes keeps its case.
+  const schemas = (currentSchema.match(/"(?:[^"]|"")*"|[^\s,]+/g) ?? []).map((name) =>
+    name.startsWith('"')
+      ? name.slice(1, -1).replaceAll('""', '"')
+      : name.replace(/[A-Z]/g, (each) => each.toLowerCase()),
+  );
+  return [
+    ...["TimeZone = 'UTC'", "DateStyle = 'ISO'", "extra_float_digits = 3", "bytea_output = 'hex'"],
+    ...(hasIsoIntervals ? ["IntervalStyle = iso_8601"] : []),
+    ...(schemas.length > 0 ? [`search_path = ${schemas.map(pg.escapeLiteral).join()}`] : []),
+  ]
+    .map((setting) => `SET LOCAL ${setting}; `)
+    .join("");
 }
 
 /** SQL for the names of the columns with these numbers. */

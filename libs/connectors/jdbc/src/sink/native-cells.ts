@@ -37,12 +37,18 @@ const mysqlShape = ofStruct((shape) => {
   return bytes;
 });
 
+/** MySQL would take the bytes of a text for floats. */
+const mysqlVector: Format = (value) => {
+  const numbers = typeof value === "string" ? parseJson(value) : value;
+  return Array.isArray(numbers) ? Buffer.from(Float32Array.from(numbers, Number).buffer) : undefined;
+};
+
 const MYSQL_SHAPES =
   "geometry point linestring polygon multipoint multilinestring multipolygon geometrycollection geomcollection";
 
 /** The formats, by the name of the column's type. */
 export const nativeFormats: Readonly<Record<Database["dialect"], ReadonlyMap<string | undefined, Format>>> = {
-  mysql: new Map(MYSQL_SHAPES.split(" ").map((name) => [name, mysqlShape])),
+  mysql: new Map([...MYSQL_SHAPES.split(" ").map((name) => [name, mysqlShape] as const), ["vector", mysqlVector]]),
   postgresql: new Map(
     Object.entries({
       hstore,

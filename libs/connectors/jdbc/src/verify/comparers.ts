@@ -17,6 +17,7 @@ import {
   type Zone,
 } from "@moldau/rows";
 import type { ColumnType, Database } from "../database/database";
+import { nativeFormats } from "../sink/native-cells";
 import { shapeComparer } from "./shapes";
 
 type Stored = string | Uint8Array;
@@ -52,6 +53,11 @@ export function comparerOf(
     return { ...normalizingWith(comparableJson, schema), select: (name) => `to_json(${name})` };
   if (nativeName === "money")
     return { ...normalizingWith(comparableNumber, schema), select: (name) => `${name}::numeric` };
+  if (nativeName === "vector" && database.dialect === "mysql")
+    return {
+      ofValue: (value) => hexOf(nativeFormats.mysql.get("vector")!(value!) ?? (value as Stored)),
+      ofCell: hexOf,
+    };
   const logical = schema && logicalTypeOf(schema);
   if (logical) return logicalComparer(logical, { schema, column, zone: database.zone });
   switch (schema?.type) {

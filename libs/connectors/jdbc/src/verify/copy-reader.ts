@@ -26,8 +26,7 @@ export async function openCopy(
       "The rows of the copy cannot be matched, because the sink's pk.mode is neither record_key nor record_value.",
     );
   // The end of the job closes the connection, also after an error here.
-  const database = await connect(context, { writes: true });
-  if (database.dialect === "postgresql") await database.execute("SET IntervalStyle = iso_8601");
+  const database = await connect(context, { writes: true, hasIsoIntervals: true });
   return readerOf({ context, settings, database }, sample, fields);
 }
 

@@ -39,14 +39,15 @@ export async function openRepair(
     const [table, condition] = [target.table(name), locators.join(" OR ")];
     // The rows that refer to these are repaired with their own tables.
     const ignoresKeys = settings["constraint.handling.mode"] === "source" && (await target.mayIgnoreForeignKeys());
-    if (ignoresKeys) await database.checkForeignKeys(false);
     await database.execute("BEGIN");
+    if (ignoresKeys) await database.checkForeignKeys(false);
     await lockForRepair(table);
     if (saves) await saveRows(table, { connectorName: context.connectorName, condition });
     await database.execute(`DELETE FROM ${table.quoted} WHERE ${condition}`).catch((cause: Error) => {
       if (errorKindOf(cause) !== "data") throw cause;
       throw new DataError(`The table ${name} rejects the deletion of a row. ${cause.message}`, { cause });
     });
+    if (ignoresKeys) await database.checkForeignKeys(true);
     await commit(target, mayCommit);
   }
 

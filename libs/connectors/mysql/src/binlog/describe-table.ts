@@ -100,6 +100,8 @@ function isSameType(inCatalog: ColumnDefinition, logged: ColumnDefinition): bool
 
 /** Compares only what every table map has, whatever `binlog_row_metadata` is. */
 function isStoredAlike(inCatalog: ColumnDefinition, logged: ColumnDefinition): boolean {
+  // The map lacks the number of dimensions.
+  if (logged.type === "vector") return inCatalog.type === "vector";
   const storageOf = (column: ColumnDefinition): string => {
     const kind = kindOf(column);
     if (kind === "address") return "binary";

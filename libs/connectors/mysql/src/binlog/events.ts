@@ -51,6 +51,11 @@ export function comparePositions(a: BinlogPosition, b: BinlogPosition): number {
   return a.file === b.file ? a.pos - b.pos : numberOf(a) - numberOf(b);
 }
 
+/** Identifies a file by the server that has created it, and the time at which it did. `event` is the file's format description. */
+export function fileIdOf({ serverId, seconds }: BinlogEvent): string {
+  return `${serverId}-${seconds}`;
+}
+
 /** Follows the file, the position and the use of checksums through the events of one dump. */
 export class EventDecoder {
   /** The first event has a checksum because the dump asks for one. */

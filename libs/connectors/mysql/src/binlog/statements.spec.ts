@@ -18,6 +18,8 @@ test.each([
   ["-- move\nALTER ONLINE TABLE a ADD b INT, RENAME TO x.c", "ALTER db.a x.c"],
   ["RENAME TABLE a TO _a_old, _a_new TO a", "ALTER db.a db._a_old, ALTER db._a_new db.a"],
   ["SET STATEMENT max_statement_time=60 FOR CREATE UNIQUE INDEX i ON a (b)", "ALTER db.a"],
+  ["ALTER TABLE a EXCHANGE PARTITION p WITH TABLE x.b WITHOUT VALIDATION", "ALTER db.a, ALTER x.b"],
+  ["ALTER TABLE a CONVERT PARTITION p TO TABLE b", "ALTER db.a, ALTER db.b"],
   ["truncate a", "truncate db.a"],
   ["CREATE SCHEMA IF NOT EXISTS s", "database s"],
   ["ALTER DATABASE CHARACTER SET utf8mb4", "database db"],

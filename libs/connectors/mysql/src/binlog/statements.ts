@@ -95,12 +95,19 @@ function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
       changes: [{ type, table, isConditional, isReplacing: dropsTables, cascades, edits: parseCreation(tokens) }],
     };
   if (type === "ALTER") {
-    const edits = parseAlteration(tokens);
+    const all = parseAlteration(tokens);
+    const edits = all.filter(({ kind }) => kind !== "exchange");
+    const others = all.flatMap((edit): TableChange[] =>
+      edit.kind === "exchange" ? [{ type, table: edit.table, edits: [{ kind: "rows" }] }] : [],
+    );
     if (ignoresErrors) edits.push({ kind: "rows" });
     const target = edits.flatMap((edit) => (edit.kind === "move" ? edit.table : [])).at(-1);
     return {
       kind: "tables",
-      changes: [target ? { type, table: target, renamedFrom: table, edits } : { type, table, cascades, edits }],
+      changes: [
+        target ? { type, table: target, renamedFrom: table, edits } : { type, table, cascades, edits },
+        ...others,
+      ],
     };
   }
   const changes: TableChange[] = [{ type, table }];

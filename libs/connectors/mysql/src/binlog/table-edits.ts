@@ -30,7 +30,8 @@ export type TableEdit =
   | { readonly kind: "default"; readonly name: string }
   /** Without columns, it drops the primary key. */
   | { readonly kind: "key"; readonly columns: readonly string[] }
-  | { readonly kind: "like" | "move"; readonly table: TableId }
+  /** With `exchange`, the other table receives the rows of a partition. */
+  | { readonly kind: "like" | "move" | "exchange"; readonly table: TableId }
   /**
    * `rows` adds, changes or removes rows without events, and `unicode` converts all text to utf8mb4. After `unknown`, the columns
    * cannot be derived.
@@ -84,18 +85,26 @@ function parseClause(tokens: Tokens): TableEdit[] {
       const name = tokens.text();
       return tokens.keywords().includes(" DEFAULT ") ? [{ kind: "default", name }] : [];
     }
+    case "EXCHANGE":
+      return parseExchange(tokens);
     case "CONVERT":
+      if (tokens.accept("PARTITION")) return parseExchange(tokens);
       // Only utf8mb4 has every character.
       return tokens.accept("TO") && /^\s*(SET\s+)?['"`]?utf8mb4\b/i.test(tokens.rest)
         ? [{ kind: "unicode" }]
         : [{ kind: "rows" }];
     case "TRUNCATE":
-    case "EXCHANGE":
     case "IMPORT":
       return [{ kind: "rows" }];
     default:
       return [];
   }
+}
+
+function parseExchange(tokens: Tokens): TableEdit[] {
+  return tokens.skipPast("TABLE")
+    ? [{ kind: "rows" }, { kind: "exchange", table: tokens.table() }]
+    : [{ kind: "rows" }];
 }
 
 function parseDrop(tokens: Tokens): TableEdit[] {

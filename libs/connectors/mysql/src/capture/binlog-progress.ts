@@ -6,7 +6,7 @@
 //   announced --any other statement--> between groups
 //   between groups --MariaDB's GTID of a transaction, or BEGIN at the offset--> open
 import { type EventTime, eventTime } from "@moldau/connectors-change-capture";
-import { type BinlogEvent, type BinlogPosition, EventType } from "../binlog/events";
+import { type BinlogEvent, type BinlogPosition, EventType, fileIdOf } from "../binlog/events";
 import { type Gtid, type GtidEvent, type GtidSet, parseGtidSet } from "../binlog/gtids";
 import type { ServerSettings } from "../server/server-settings";
 import type { Offset, TransactionProgress } from "./offset";
@@ -27,6 +27,7 @@ export class BinlogProgress {
   group: Group | undefined;
   /** The start of the current group, or of the next one. */
   private position: BinlogPosition;
+  private fileId: string | undefined;
   private seconds: number | undefined;
   /** The GTIDs, without the current group. */
   private gtids: GtidSet | undefined;
@@ -36,6 +37,7 @@ export class BinlogProgress {
 
   constructor(start: Offset, { flavor, usesGtids }: Pick<ServerSettings, "flavor" | "usesGtids">) {
     this.position = start;
+    this.fileId = start.fileId;
     this.gtids = usesGtids && start.gtids !== undefined ? parseGtidSet(start.gtids, flavor) : undefined;
     this.written = start.transaction;
   }
@@ -47,6 +49,7 @@ export class BinlogProgress {
     const transaction = group?.id === undefined ? undefined : { events: group.events, rows: 0, id: group.id };
     return {
       file: position.file,
+      fileId: this.fileId,
       pos: position.pos,
       seconds: this.seconds,
       gtids: this.gtids?.toString(),
@@ -69,9 +72,15 @@ export class BinlogProgress {
     return this.rowsWritten(event) === Infinity;
   }
 
-  /** Follows a rotation or a heartbeat, which state where the binlog continues. */
+  /** Follows a format description, which begins each file of a dump. */
+  enterFile(event: BinlogEvent): void {
+    this.fileId = fileIdOf(event);
+    this.position = event;
+  }
+
+  /** Follows a heartbeat, which states where the binlog continues. */
   moveTo(event: BinlogEvent): void {
-    if (this.group === undefined) this.position = event;
+    if (this.group === undefined && event.file === this.position.file) this.position = event;
   }
 
   announce(event: BinlogEvent, { gtid, commitMicros }: Partial<GtidEvent>): Group {

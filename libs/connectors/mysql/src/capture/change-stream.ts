@@ -177,7 +177,8 @@ export class ChangeStream {
           progress.group.query = event.body.toString("utf8", event.type === EventType.rowsQuery ? 1 : 0);
         }
         return;
-      case EventType.rotate:
+      case EventType.formatDescription:
+        return progress.enterFile(event);
       case EventType.heartbeat:
         return progress.moveTo(event);
       case EventType.executeLoadQuery:

@@ -147,6 +147,7 @@ function causeOf(edit: TableEdit, remembered: readonly string[]): string | undef
     case "unknown":
       return "the columns have changed";
     case "drop":
+    case "exchange":
     case "like":
     case "move":
       return undefined;

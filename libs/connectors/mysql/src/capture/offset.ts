@@ -29,6 +29,8 @@ export interface SnapshotKey {
 /** What has been written is the state of the database at this position. */
 export interface Offset extends DumpStart {
   readonly seconds?: number | undefined;
+  /** Distinguishes `file` from files of the same name on other servers, and after a restore. See binlog/lineage.ts. */
+  readonly fileId?: string | undefined;
   readonly transaction?: TransactionProgress | undefined;
   readonly snapshot?: SnapshotProgress | undefined;
   /** The version of the schema history as `EPOCH:VERSION` (see outline-store.ts), if there is a history. */
@@ -41,11 +43,13 @@ const FIRST_EVENT_POS = 4;
 /** The progress of a snapshot that has not begun. Its table sorts before all others. */
 export const NOTHING_READ: SnapshotProgress = { table: { namespace: "", name: "" } };
 
-export function formatOffset({ seconds, file, pos, gtids, transaction, snapshot, schemaVersion }: Offset): Position {
+export function formatOffset(offset: Offset): Position {
+  const { seconds, file, fileId, pos, gtids, transaction, snapshot, schemaVersion } = offset;
   return {
     ...(seconds !== undefined && { ts_sec: seconds }),
     file,
     pos,
+    ...(fileId !== undefined && { file_id: fileId }),
     ...(gtids !== undefined && { gtids }),
     ...(schemaVersion !== undefined && { schema_version: schemaVersion }),
     ...(transaction && { event: transaction.events, in_transaction: transaction.id ?? null }),
@@ -81,6 +85,7 @@ export function parseOffset(stored: Position): Offset | undefined {
   const transaction = events > 0 ? { events, rows: count("row"), id: text("in_transaction") } : undefined;
   const offset = {
     file,
+    fileId: text("file_id"),
     pos: Math.max(pos, FIRST_EVENT_POS),
     gtids,
     transaction,

@@ -63,6 +63,8 @@ export interface RawValues {
   binary: Buffer;
   /** The SRID in 4 bytes, and then the well-known binary form. */
   geometry: Buffer;
+  /** Floats of 4 bytes, with the least significant byte first. */
+  vector: Buffer;
   unknown: Buffer;
 }
 
@@ -76,6 +78,7 @@ const typesByKind = {
   text: ["char", "varchar", "tinytext", "text", "mediumtext", "longtext"],
   binary: ["binary", "varbinary", "tinyblob", "blob", "mediumblob", "longblob"],
   address: ["uuid", "inet4", "inet6"],
+  vector: ["vector"],
   geometry: [
     ...["geometry", "point", "linestring", "polygon", "multipoint", "multilinestring", "multipolygon"],
     ...["geometrycollection", "geomcollection"],

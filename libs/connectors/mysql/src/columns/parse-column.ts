@@ -34,6 +34,8 @@ export function parseColumn(row: CatalogColumn, flavor: Flavor): ColumnDefinitio
     autoIncremented: row.extra.includes("auto_increment"),
     generated: /(VIRTUAL|STORED) GENERATED/.test(row.extra),
   };
+  // MariaDB's binlog shows a vector as the binary string that it is stored in.
+  if (type === "vector" && flavor === "mariadb") return { ...column, type: "varbinary", length: 4 * length! };
   if (row.default === null) return column;
   if ((type === "datetime" || type === "timestamp") && /^current_timestamp(\(\d?\))?$/i.test(row.default)) {
     return { ...column, defaultsToNow: true };

@@ -95,6 +95,10 @@ const factories: { [K in Kind]: Factory<K> } = {
     type === "point"
       ? { schema: SemanticSchemas.point, convert: pointOf }
       : { schema: SemanticSchemas.geometry, convert: geometryOf },
+  vector: () => ({
+    schema: Schemas.array(Schemas.float32(), { name: "io.debezium.data.FloatVector", version: 1 }),
+    convert: (bytes) => Array.from({ length: bytes.length / 4 }, (_, index) => bytes.readFloatLE(4 * index)),
+  }),
   unknown: ({ type }) => ({
     schema: Schemas.bytes(),
     convert() {

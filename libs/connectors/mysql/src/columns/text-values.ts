@@ -41,6 +41,7 @@ export function textReader(column: ColumnDefinition): TextReader {
     case "bit":
     case "binary":
     case "geometry":
+    case "vector":
     case "unknown":
       return (buffer, start, end) => buffer.subarray(start, end);
   }

@@ -71,6 +71,7 @@ export function isEnd(payload: Buffer): boolean {
 export const Errno = {
   databaseAccessDenied: 1044,
   accessDenied: 1045,
+  syntax: 1064,
   hostNotPrivileged: 1130,
   tableAccessDenied: 1142,
   columnAccessDenied: 1143,

@@ -9,10 +9,14 @@ import type { ServerSettings } from "./server-settings";
 const FIRST_EVENT_POS = 4;
 
 export async function binlogStatus(connection: Connection, settings: ServerSettings): Promise<Record<string, string>> {
-  // MySQL 8.2 renamed the statement.
-  const [major = 0, minor = 0] = settings.variables.version!.split(".").map(Number);
-  const isRenamed = settings.flavor === "mysql" && (major > 8 || minor >= 2);
-  const [status] = await show(connection, isRenamed ? "BINARY LOG STATUS" : "MASTER STATUS");
+  const underFormerName = () => show(connection, "MASTER STATUS");
+  // MySQL has renamed the statement.
+  const [status] = await (settings.flavor === "mariadb"
+    ? underFormerName()
+    : show(connection, "BINARY LOG STATUS").catch((error: unknown) => {
+        if (hasErrno(error, Errno.syntax)) return underFormerName();
+        throw error;
+      }));
   return status!;
 }
 

@@ -7,7 +7,7 @@ export interface ServerSettings {
   readonly usesGtids: boolean;
   /** The server stores the names of tables in lower case, whatever a statement says. */
   readonly lowersNames: boolean;
-  /** From MySQL 9.6, the binlog has the cascading actions of foreign keys. */
+  /** The binlog has the cascading actions of foreign keys, because the server performs them instead of InnoDB. */
   readonly logsCascades: boolean;
   /** The global variables that the connector reads. One that the server lacks is absent. */
   readonly variables: Readonly<Record<string, string | undefined>>;
@@ -16,7 +16,7 @@ export interface ServerSettings {
 const REQUIRED = { binlog_format: "ROW", binlog_row_image: "FULL" };
 const VARIABLES = [
   ...Object.keys(REQUIRED),
-  ...["binlog_row_metadata", "log_slave_updates", "log_replica_updates"],
+  ...["binlog_row_metadata", "log_slave_updates", "log_replica_updates", "innodb_native_foreign_keys"],
   ...["version", "log_bin", "binlog_row_value_options", "gtid_mode", "lower_case_table_names", "server_id"],
 ];
 
@@ -25,9 +25,7 @@ export async function readSettings(connection: Connection): Promise<ServerSettin
   const variables = Object.fromEntries(rows.map((row) => [row.Variable_name!, row.Value]));
   const flavor = variables.version?.includes("MariaDB") ? "mariadb" : "mysql";
   const usesGtids = flavor === "mariadb" || variables.gtid_mode === "ON";
-  const [major = 0, minor = 0] = variables.version!.split(".").map(Number);
-  const isVersion96OrLater = major * 100 + minor >= 906;
-  const logsCascades = flavor === "mysql" && isVersion96OrLater;
+  const logsCascades = variables.innodb_native_foreign_keys === "OFF";
   return { flavor, usesGtids, logsCascades, lowersNames: variables.lower_case_table_names === "1", variables };
 }
 

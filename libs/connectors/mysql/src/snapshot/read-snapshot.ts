@@ -12,6 +12,7 @@
 import { ConfigError, type SourceItem } from "@moldau/connect";
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import { dumpTransactions } from "../binlog/dump";
+import { withFileId } from "../binlog/lineage";
 import { ChangeStream } from "../capture/change-stream";
 import { NOTHING_READ, type Offset, type SnapshotProgress } from "../capture/offset";
 import type { Task } from "../capture/task";
@@ -63,6 +64,7 @@ async function* readInOneView(
     const view = await openReadView(connection, { context, settings, listTables });
     locks = context.tableTopics && (await openTableLocks(task, connection));
     const history = await openHistory(task, interrupted ?? view.position);
+    const viewOffset = context.isDryRun ? view.position : await withFileId(task, view.position);
     const progress = interrupted?.snapshot ?? NOTHING_READ;
     const continuedOrder = await orderToContinue(task, progress);
     context.log.info(
@@ -70,7 +72,7 @@ async function* readInOneView(
     );
     if (interrupted) yield* catchUp(task, { start: interrupted, view, order: continuedOrder, history });
     else if (!context.isDryRun) yield* describeTables(task, view);
-    const position = { ...view.position, schemaVersion: history.mark };
+    const position = { ...viewOffset, schemaVersion: history.mark };
     const records = new SnapshotRecords({ context, selection, position, isFirst: progress.table.name === "" });
     // The table of the progress is unread too if it has a key, because it has then been read only in part.
     const unread = view.tables.filter(

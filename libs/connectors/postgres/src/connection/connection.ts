@@ -34,6 +34,10 @@ const SESSION_SETTINGS = [
   "row_security=off",
 ];
 
+/** A server without this setting would reject it among the others. */
+const NO_TRANSACTION_TIMEOUT =
+  "SELECT set_config('transaction_timeout', '0', false) WHERE current_setting('transaction_timeout', true) <> '0'";
+
 const AS_TEXT = { rowMode: "array", types: { getTypeParser: () => (text: string) => text } } as const;
 
 export type ConnectionKind = "sql" | "replication";
@@ -171,6 +175,7 @@ export class Connection {
     onAbort(this.context.signal, this.abort);
     try {
       await this.client.connect();
+      await this.client.query(NO_TRANSACTION_TIMEOUT);
       return this;
     } catch (error) {
       offAbort(this.context.signal, this.abort);

@@ -3,7 +3,7 @@
  * database at the position where the stream begins. Checkpoints, which carry only an offset, let a later task continue after
  * the last key.
  */
-import type { Checkpoint, Position, SourceItem } from "@moldau/connect";
+import type { Checkpoint, SourceItem } from "@moldau/connect";
 import {
   type ChunkKey,
   eventTime,
@@ -25,7 +25,7 @@ import { noteVersion } from "../events/migrations";
 import type { TaskScope } from "../events/task-scope";
 import { noteWritten } from "../events/written-tables";
 import type { Lsn } from "../lsn";
-import { commitOffset, type SnapshotProgress } from "../offsets";
+import { commitOffset, type History, type SnapshotProgress } from "../offsets";
 import { BlockingWatch } from "./blocking-watch";
 import { parseCopyRow } from "./copy-text";
 import { chunkOrder, describeScan, planScan, type TableScan } from "./table-scan";
@@ -46,10 +46,10 @@ export class Snapshot {
   /** Without a name, the snapshot is not tied exactly to `lsn`, and no stream can follow it. */
   static async open(
     scope: SnapshotScope,
-    { lsn, name }: Pick<ExportedSnapshot, "lsn"> & Partial<ExportedSnapshot>,
+    { lsn, name, timeline }: Pick<ExportedSnapshot, "lsn"> & Partial<ExportedSnapshot> & Pick<History, "timeline">,
     progress: SnapshotProgress = { tableOid: 0 },
   ): Promise<Snapshot> {
-    const snapshot = new Snapshot(scope, await Connection.open(scope.context), lsn, progress);
+    const snapshot = new Snapshot(scope, await Connection.open(scope.context), lsn, progress, timeline);
     try {
       await snapshot.begin(name);
       return snapshot;
@@ -76,19 +76,20 @@ export class Snapshot {
     private readonly connection: Connection,
     readonly lsn: Lsn,
     private readonly progress: SnapshotProgress,
+    private readonly timeline: History["timeline"],
   ) {}
 
   async *read(): AsyncGenerator<SourceItem[]> {
     this.scope.capture.states.publish(this.scansWithRows.map(({ table }) => table.table));
     for (const { table } of this.scansWithRows) noteVersion(this.scope, table);
     // A successor needs the state of the catalog to notice DDL on the rows that this task has written.
-    yield [{ ...this.checkpoint(commitOffset(this.lsn, this.progress)), isBarrier: true }];
+    yield [{ ...this.checkpoint(this.progress), isBarrier: true }];
     try {
       for (const scan of this.scansWithRows) yield* this.readTable(scan);
-      if (this.scansWithRows.length === 0) yield [this.checkpoint(commitOffset(this.lsn))];
+      if (this.scansWithRows.length === 0) yield [this.checkpoint()];
     } catch (error) {
       await this.giveWay(error);
-      yield [this.checkpoint(commitOffset(this.lsn))];
+      yield [this.checkpoint()];
     }
     this.scope.context.log.info("The snapshot is complete.");
   }
@@ -263,7 +264,7 @@ export class Snapshot {
       }
       if (last && scan.order.length > 0) {
         const lastKey = scan.order.map(({ name, index }) => [name, last[index]!] as const);
-        out.push(this.checkpoint(commitOffset(this.lsn, { tableOid: scan.oid, lastKey })));
+        out.push(this.checkpoint({ tableOid: scan.oid, lastKey }));
         const values = lastKey.map(([, text]) => text);
         this.unread.get(scan.oid)!.after = { order: chunkOrder(scan.oid, scan.order), values };
       }
@@ -275,13 +276,14 @@ export class Snapshot {
     const isLastTable = scan === this.scansWithRows.at(-1);
     const out: SourceItem[] = [];
     if (held) append(out, held, sourceWith(isLastTable ? "last" : "last_in_data_collection"));
-    out.push(this.checkpoint(commitOffset(this.lsn, isLastTable ? undefined : { tableOid: scan.oid + 1 })));
+    out.push(this.checkpoint(isLastTable ? undefined : { tableOid: scan.oid + 1 }));
     this.unread.delete(scan.oid);
     yield out;
     capture.states.noteRead(table.table, "all");
   }
 
-  private checkpoint(sourceOffset: Position): Checkpoint {
+  private checkpoint(snapshot?: SnapshotProgress): Checkpoint {
+    const sourceOffset = commitOffset(this.lsn, { timeline: this.timeline, snapshot });
     return { sourcePartition: this.scope.capture.sourcePartition, sourceOffset, endsTransaction: true };
   }
 }

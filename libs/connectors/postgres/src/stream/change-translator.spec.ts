@@ -77,7 +77,7 @@ describe("ChangeTranslator", () => {
   it("keeps the position within a transaction when a keepalive precedes it", () => {
     const change = { txId: 726, lsn: 0x152a068, ordinal: 2 };
     const { translator } = translate({ lsn: 1, change }, [{ kind: "KEEPALIVE", lsn: 500 }]);
-    expect(parseOffset(translator.idleOffset!)).toEqual({ lsn: 500, change });
+    expect(parseOffset(translator.idleOffset!)).toEqual({ lsn: 500, change, lastCommit: { lsn: 1 } });
   });
 
   it("does not follow keepalives within a transaction, or backwards", () => {

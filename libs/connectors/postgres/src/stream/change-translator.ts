@@ -13,7 +13,7 @@ import type { CapturedTable, Tuple } from "../events/captured-table";
 import { messageEvents } from "../events/message-events";
 import type { TaskScope } from "../events/task-scope";
 import type { Lsn } from "../lsn";
-import { changeOffset, type ChangePosition, commitOffset, type Offset } from "../offsets";
+import { changeOffset, type ChangePosition, commitOffset, type Offset, type OffsetScope } from "../offsets";
 import type { LogicalMessage, Relation, RowChange, Truncation, WalMessage } from "./pgoutput";
 
 type Change = RowChange | Truncation | LogicalMessage;
@@ -37,7 +37,9 @@ export class ChangeTranslator {
   transaction: Transaction | undefined;
   /** The commit time of the latest transaction. */
   commitTimeMs = 0;
+  private commitMicros = 0;
   private previousCommitLsn: Lsn | undefined;
+  private offsetScope: OffsetScope;
   /** The last change that an earlier task wrote of the interrupted transaction. Undefined if there is none, or after its COMMIT. */
   private interruptedAt: ChangePosition | undefined;
   private readonly messageEvent: ReturnType<typeof messageEvents>;
@@ -45,10 +47,11 @@ export class ChangeTranslator {
   /** `tableOf` returns null for a table that is not captured. */
   constructor(
     private readonly scope: TaskScope,
-    private readonly from: Offset & { readonly previousCommitLsn?: Lsn | undefined },
+    from: Offset & { readonly previousCommitLsn?: Lsn | undefined },
     private readonly tableOf: (relation: Relation) => CapturedTable | null,
   ) {
     this.lsn = from.lsn;
+    this.offsetScope = { ...from, lastCommit: from.lastCommit ?? { lsn: from.lsn } };
     this.interruptedAt = from.change;
     this.previousCommitLsn = from.previousCommitLsn;
     this.messageEvent = messageEvents(scope);
@@ -58,10 +61,10 @@ export class ChangeTranslator {
   get idleOffset(): Position | undefined {
     if (this.transaction) return undefined;
     // Keepalives can precede the repeated transaction, and the position within it must survive them.
-    const { interruptedAt, lsn, from } = this;
+    const { interruptedAt, lsn, offsetScope } = this;
     return interruptedAt
-      ? changeOffset(lsn, interruptedAt, interruptedAt.ordinal === 0 ? "MESSAGE" : "UPDATE", from.snapshot)
-      : commitOffset(lsn, from.snapshot);
+      ? changeOffset(lsn, interruptedAt, interruptedAt.ordinal === 0 ? "MESSAGE" : "UPDATE", offsetScope)
+      : commitOffset(lsn, offsetScope);
   }
 
   translate(out: SourceItem[], message: WalMessage): void {
@@ -70,6 +73,7 @@ export class ChangeTranslator {
       case "BEGIN": {
         const { txId, lsn, timeMicros } = message;
         this.transaction = { time: eventTime(timeMicros), txId, previousCommitLsn: this.previousCommitLsn };
+        this.commitMicros = timeMicros;
         this.commitTimeMs = this.transaction.time.ts_ms;
         return capture.begin(this.isInterrupted(txId) ? discarded() : out, `${txId}:${lsn}`, this.commitTimeMs);
       }
@@ -80,6 +84,7 @@ export class ChangeTranslator {
         this.identifyTransaction(message.lsn);
         capture.end(out, this.commitTimeMs);
         if (this.isInterrupted(this.transaction!.txId)) this.interruptedAt = undefined;
+        this.offsetScope = { ...this.offsetScope, lastCommit: { lsn: message.lsn, timeMicros: this.commitMicros } };
         this.transaction = undefined;
         this.previousCommitLsn = message.lsn;
         return this.endTransaction(out, message.lsn);
@@ -113,7 +118,7 @@ export class ChangeTranslator {
     this.identifyTransaction(change.lsn);
     const { txId } = transaction;
     const { lsn, ordinal, kind } = change;
-    const offset = changeOffset(this.lsn, { txId, lsn, ordinal }, kind, this.from.snapshot);
+    const offset = changeOffset(this.lsn, { txId, lsn, ordinal }, kind, this.offsetScope);
     const isRepeated = this.wasWrittenBefore(txId, change);
     const target = isRepeated ? discarded() : out;
 
@@ -197,14 +202,14 @@ export class ChangeTranslator {
   /** A message that is not transactional has no commit, and so no time. */
   private translateLoneMessage(out: SourceItem[], message: LogicalMessage): void {
     const provenance = { time: eventTime(Date.now() * 1000), txId: null, previousCommitLsn: this.previousCommitLsn };
-    this.appendMessage(out, message, provenance, commitOffset(message.lsn, this.from.snapshot));
+    this.appendMessage(out, message, provenance, commitOffset(message.lsn, this.offsetScope));
     this.endTransaction(out, message.lsn);
   }
 
   private endTransaction(out: SourceItem[], lsn: Lsn): void {
     this.lsn = lsn;
     const { sourcePartition } = this.scope.capture;
-    out.push({ sourcePartition, sourceOffset: commitOffset(lsn, this.from.snapshot), endsTransaction: true });
+    out.push({ sourcePartition, sourceOffset: commitOffset(lsn, this.offsetScope), endsTransaction: true });
   }
 
   /** Updates the id in the transaction metadata. As in Debezium, the id contains the LSN of the current message. */

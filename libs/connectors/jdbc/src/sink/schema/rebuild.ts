@@ -10,7 +10,7 @@ import { statementsOf } from "../statements";
 import type { Target } from "../target";
 import type { Retype } from "./column-types";
 import { definitionOf, digestOf } from "./definitions";
-import { rebuildLockOf } from "./saved-rows";
+import { takeRebuildLock } from "./saved-rows";
 import { swap } from "./swap";
 import { checkSwap } from "./swap-obstacles";
 
@@ -35,8 +35,8 @@ export async function beginRebuild(options: RebuildOptions): Promise<TableRebuil
   const { database } = target;
   const table = await target.describedTable(example.table);
   await checkSwap(target, table);
-  const lock = rebuildLockOf(database, table.quoted);
-  if (!(await lock.take({ waits: false }))) throw new Error(`${displayName(table.name)} is already being rebuilt.`);
+  const lock = await takeRebuildLock(database, table.quoted);
+  if (!lock) throw new Error(`${displayName(table.name)} is already being rebuilt.`);
 
   // Each rebuild of a table uses the same names, so that a rebuild removes what an interrupted one has left.
   const nameOf = (role: string) => ({ ...table.name, name: `${REBUILD_PREFIX}${role}_${digestOf(table.name.name)}` });

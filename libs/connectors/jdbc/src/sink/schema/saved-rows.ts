@@ -3,13 +3,13 @@
 // unreported.
 import { ConfigError, type SavedRows } from "@moldau/connect";
 import { REMOVED_ROWS_TABLE } from "@moldau/connectors-kit";
-import { type Database, displayName, quoteTable, type TableName } from "../../database/database";
+import { type Database, displayName, type Lock, quoteTable, type TableName } from "../../database/database";
 import { createRemovedRows, saveRows } from "../../verify/removed-rows";
 import { type Change, sourceTableOf } from "../changes";
 import type { TargetTable } from "../target-table";
 import { isSameFamily, keepsValues } from "./column-types";
 import { definitionOf, hasKey, isOfKey } from "./definitions";
-import { type SavedNote, type SchemaRecord, type SchemaRecords, SessionLock } from "./schema-records";
+import { type SavedNote, type SchemaRecord, type SchemaRecords, takeLock } from "./schema-records";
 
 export type Notes = Pick<SchemaRecords, "readNote" | "writeNote" | "inTurn">;
 
@@ -29,8 +29,9 @@ export function notesInMemory(): Notes {
   };
 }
 
-export function rebuildLockOf(database: Database, quoted: string): SessionLock {
-  return new SessionLock(database, `rebuild ${quoted}`);
+/** Undefined while the table is being rebuilt. */
+export function takeRebuildLock(database: Database, quoted: string): Promise<Lock | undefined> {
+  return takeLock(database, `rebuild ${quoted}`, { waits: false });
 }
 
 /**
@@ -104,8 +105,8 @@ export async function reportSaved(
   const { database } = table;
   if (Object.keys(await notes.readNote(source)).length === 0) return true;
   // A rebuild in another session has yet to fill its table.
-  const lock = rebuildLockOf(database, table.quoted);
-  if (!(await lock.take({ waits: false }))) return false;
+  const lock = await takeRebuildLock(database, table.quoted);
+  if (!lock) return false;
   try {
     await notes.inTurn(source, async () => {
       const { hasRemovedRows, tables = [] } = await notes.readNote(source);

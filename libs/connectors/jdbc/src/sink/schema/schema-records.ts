@@ -9,9 +9,8 @@
 //
 // The records are rows of the list of copied tables, under a name that no connector has. A table of their own would need a
 // permission that the accounts of existing copies may lack.
-import { errorKindOf } from "@moldau/connect";
 import { COPIES_TABLE } from "@moldau/connectors-kit";
-import type { Database, TableName } from "../../database/database";
+import type { Database, Lock, TableName } from "../../database/database";
 import { digestOf } from "./definitions";
 
 interface KnownColumn {
@@ -42,7 +41,6 @@ export interface SavedNote {
 }
 
 const OWNER_CHARACTERS_MAX = 240;
-const DAY_SECONDS = 86_400;
 
 /** Call the methods outside a transaction. */
 export class SchemaRecords {
@@ -94,13 +92,11 @@ export class SchemaRecords {
    * time.
    */
   async inTurn<T>(source: string, work: () => Promise<T>): Promise<T> {
-    const { database } = this;
-    const lock = new SessionLock(database, `${this.owner} ${source}`);
-    await lock.take({ waits: true });
+    const lock = await takeLock(this.database, `${this.owner} ${source}`, { waits: true });
     try {
       return await work();
     } finally {
-      await lock.release();
+      await lock?.release();
     }
   }
 
@@ -109,35 +105,7 @@ export class SchemaRecords {
   }
 }
 
-/** An advisory lock that ends with its connection. On a server without such locks, such as a Galera node, it does nothing. */
-export class SessionLock {
-  private readonly key: string;
-
-  constructor(
-    private readonly database: Database,
-    name: string,
-  ) {
-    const digest = digestOf(`${database.name} ${name}`);
-    this.key = database.dialect === "mysql" ? `'moldau ${digest}'` : String(BigInt(`0x${digest.slice(1)}`));
-  }
-
-  /** Returns false if another session holds the lock. */
-  async take({ waits }: { waits: boolean }): Promise<boolean> {
-    const { key } = this;
-    const postgresql = waits ? `1 FROM pg_advisory_lock(${key})` : `pg_try_advisory_lock(${key})::int`;
-    return (await this.select({ postgresql, mysql: `GET_LOCK(${key}, ${waits ? DAY_SECONDS : 0})` })) !== "0";
-  }
-
-  async release(): Promise<void> {
-    await this.select({ postgresql: `pg_advisory_unlock(${this.key})`, mysql: `RELEASE_LOCK(${this.key})` });
-  }
-
-  private async select(expressions: Record<Database["dialect"], string>): Promise<unknown> {
-    try {
-      return (await this.database.rows(`SELECT ${expressions[this.database.dialect]}`))[0]![0];
-    } catch (error) {
-      if (errorKindOf(error) !== "config") throw error;
-      return undefined;
-    }
-  }
+/** Returns undefined if another session holds the lock. */
+export function takeLock(database: Database, name: string, options: { waits: boolean }): Promise<Lock | undefined> {
+  return database.lock(digestOf(`${database.name} ${name}`), options);
 }
