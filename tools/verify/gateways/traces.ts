@@ -109,6 +109,9 @@ function gapIn(spans: readonly Span[], topic: string, groups: readonly string[])
     below([append], "write").some(hasRecord),
   );
   if (appends.length === 0) return "append";
-  const followers = below(below(below(appends, "high watermark"), "wait for follower"), "follower write");
+  const followers = below(
+    below(gateway, "replicate to follower").filter((span) => partitionOf(span) === partitionOf(record)),
+    "follower write",
+  );
   return new Set(followers.map((span) => span.attributes["moldau.node.id"])).size === 2 ? undefined : "replication";
 }

@@ -53,6 +53,7 @@ export function clusterHealth(parent: Command, session: Session): void {
         ["moldau cluster health --wait 600 --node 2", "after restarting node 2, before restarting the next node"],
         ["moldau cluster health --output json | jq -r .status", "healthy, degraded, unhealthy or unknown"],
         ["moldau explain partitions-offline", "the cause and the remedy of a problem; JSON has the id of each"],
+        ["moldau trace --slow", "why recent requests were slow or failed, also in a healthy cluster"],
       ]),
     )
     .action((options: Options) => run(session, options));

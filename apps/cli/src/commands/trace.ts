@@ -2,15 +2,25 @@
 // reads from the admin ports and the HTTP services, joins into traces, and draws. By default, it first has the processes sample
 // their requests for a few seconds. A probe is a request or record that the command sends itself.
 import { GENERATED_NODE_IDS, withNodeNames } from "@moldau/base";
-import { labelOf, passesThrough, type Span, type Trace, type TraceFilter, tracesOf, workMs } from "@moldau/inspect";
+import {
+  labelOf,
+  passesThrough,
+  slowGroupsOf,
+  type Span,
+  type Trace,
+  type TraceFilter,
+  tracesOf,
+  workMs,
+} from "@moldau/inspect";
 import type { Command } from "commander";
-import { collect, examples, type Session, table, usageError, wholeNumber } from "@moldau/admin-kit";
+import { collect, examples, parseDuration, type Session, table, usageError, wholeNumber } from "@moldau/admin-kit";
 import { adminPortsOf } from "../admin-port";
 import { withTopic } from "../nearest";
 import { type Probe, traceEndOffsets, traceRecord } from "../traces/probes";
 import { readServiceSpans } from "../traces/read-service-spans";
 import { DEFAULT_ADMIN_PORT, type SpanQuery, spanReader } from "../traces/read-spans";
-import { ms, waterfall } from "../traces/waterfall";
+import { slowReport } from "../traces/slow-report";
+import { type Drawing, ms, waterfall } from "../traces/waterfall";
 
 interface Options extends TraceFilter {
   service?: string[];
@@ -21,6 +31,8 @@ interface Options extends TraceFilter {
   count: number;
   request?: string;
   last?: boolean;
+  slow?: boolean;
+  since?: number;
   json?: boolean;
 }
 
@@ -29,6 +41,8 @@ type ReadSpans = (query: SpanQuery) => Promise<Span[]>;
 /** The spans of a probe's last responses arrive a moment after it. */
 const SETTLE_MS = 300;
 const WIDTH = 120;
+/** Gateways keep their slow and failed requests for this long. */
+const SLOW_PERIOD_MS = 600_000;
 
 export function trace(parent: Command, session: Session): void {
   parent
@@ -46,19 +60,23 @@ export function trace(parent: Command, session: Session): void {
     .option("--id <trace>", "show one recorded trace, by its id or a traceparent")
     .option("--write", "write a test record to the topic and trace it; the topic's consumers receive that record")
     .option("--seconds <n>", "how long to sample, at most 25", wholeNumber("--seconds", 1), 3)
-    .option("--last", "do not sample: show traces that were recorded earlier, such as slow and failed requests")
+    .option("--slow", "group the recent slow and failed requests by cause, with one trace for each cause")
+    .option("--since <duration>", "with --slow: only requests of this period (default and maximum: 10m)", (text) =>
+      parseDuration("--since", text),
+    )
+    .option("--last", "do not sample: show traces that were recorded earlier")
     .option("-r, --request <name>", "only requests of this kind: Produce, Fetch, JoinGroup, …")
     .option("-n, --count <n>", "number of traces to show, slowest first", wholeNumber("-n", 1), 1)
     .option("--json", "equivalent to --output json")
     .addHelpText(
       "after",
       examples([
+        ["moldau trace --slow", "why recent requests were slow or failed"],
         ["moldau trace", "sample for three seconds and show the slowest request"],
         ["moldau trace orders", "the slowest current trace through a topic"],
         ["moldau trace --connector billing --last", "an earlier record on its way to a sink"],
         ["moldau trace probe --write", "the path of a test record through the cluster and back"],
         ["moldau trace -r Produce -n 3 --seconds 10", "the three slowest writes within ten seconds"],
-        ["moldau trace --last", "recent slow and failed requests"],
         ["moldau trace --json | jq '.[0].slowest.name'", "for scripts"],
       ]),
     )
@@ -68,16 +86,22 @@ export function trace(parent: Command, session: Session): void {
 async function run(session: Session, topic: string | undefined, options: Options): Promise<void> {
   const { terminal } = session;
   const given = options.admin ?? (terminal.env.MOLDAU_ADMIN ? [terminal.env.MOLDAU_ADMIN] : undefined);
-  const showsEarlierTraces = options.last || options.id !== undefined;
+  const showsEarlierTraces = options.last || options.slow || options.id !== undefined;
   if (options.write && (topic === undefined || showsEarlierTraces))
-    throw usageError("--write needs a topic, and excludes --last and --id");
+    throw usageError("--write needs a topic, and excludes --last, --slow and --id");
+  if (options.slow && options.id !== undefined) throw usageError("--slow excludes --id");
+  if (options.since !== undefined && (!options.slow || options.since > SLOW_PERIOD_MS))
+    throw usageError("--since needs --slow, and is at most 10m, since gateways keep no older requests");
   const services = { urls: options.service ?? [], problems: new Set<string>() };
   const { properties } = await session.target();
   const readSpans = spanReader(adminPortsOf(properties, terminal.env), given);
   const hasUser = /SASL|SSL/i.test(properties.get("security.protocol") ?? "");
   const read: ReadSpans = async (query) => {
     const signal = query.sampleMs ? terminal.interrupted() : undefined;
-    const found = await Promise.all([readSpans(query, signal), readServiceSpans(session, services, query)]);
+    const found = await Promise.all([
+      readSpans(query, signal),
+      options.slow ? [] : readServiceSpans(session, services, query),
+    ]);
     if (!hasUser) return found.flat();
     // The admin port does not authenticate users, so the spans are filtered here by the user's tenant and permissions.
     const { spansOfTenant, visibleSpans } = await import("@moldau/services-kit");
@@ -86,7 +110,7 @@ async function run(session: Session, topic: string | undefined, options: Options
       return visibleSpans([...(tenant ? spansOfTenant(found[0], tenant) : found[0]), ...found[1]], client);
     });
   };
-  if (topic !== undefined && !options.last)
+  if (topic !== undefined && !options.last && !options.slow)
     await session.withAdmin((client) => withTopic(client, topic, () => client.describeTopics([topic]), "create"));
   const traces = options.write
     ? [await traceOfTestRecord(session, read, topic!)]
@@ -96,6 +120,7 @@ async function run(session: Session, topic: string | undefined, options: Options
     .filter(({ parts }) => wanted === undefined || parts.some(({ name }) => name.toLowerCase() === `kafka.${wanted}`))
     .filter((each) => passesThrough(each, { ...options, topic }))
     .sort((a, b) => workMs(b) - workMs(a));
+  if (options.slow) return showSlow(session, found, options);
   const isNarrowed = [options.last, options.id, options.request, options.query, options.connector].some(Boolean);
   if (found.length === 0 && topic !== undefined && !isNarrowed) {
     await session.note(`${topic} had no requests, so a request for its end offsets is traced; --write traces a record`);
@@ -103,23 +128,43 @@ async function run(session: Session, topic: string | undefined, options: Options
   }
   for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
   const drawn = found.slice(0, options.count);
-  const view = {
-    data: drawn.map((each) => ({ ...each, slowest: { name: each.slowest.name, selfMs: each.slowest.selfMs } })),
-    text: async () => {
-      if (found.length === 0) return nothingFound({ ...options, topic });
-      const width = (terminal.output.stream as { columns?: number } | undefined)?.columns ?? WIDTH;
-      const color = terminal.output.isTerminal && !terminal.env.NO_COLOR;
-      // Node names are shown only on a terminal, because scripts read the ids from a pipe.
-      const nodes = terminal.output.isTerminal ? await namedNodes(session, drawn) : [];
-      const named = (text: string) => withNodeNames(text, nodes);
-      const pictures = drawn.map((each) => waterfall(each, { width, color, named }));
-      return [...(options.write || options.id ? [] : [await summary(found)]), ...pictures].join("\n\n");
-    },
-  };
-  if (options.json) await terminal.output.write(`${JSON.stringify(view.data, null, 2)}\n`);
-  else if (found.length === 0 || session.settings().output !== "table") await session.print(view);
+  await print(session, options, drawn.map(dataOf), async () => {
+    if (found.length === 0) return nothingFound({ ...options, topic });
+    const drawing = await drawingOf(session, drawn);
+    const pictures = drawn.map((each) => waterfall(each, drawing));
+    return [...(options.write || options.id ? [] : [await summary(found)]), ...pictures].join("\n\n");
+  });
+}
+
+async function showSlow(session: Session, traces: readonly Trace[], options: Options): Promise<void> {
+  const { since: periodMs = SLOW_PERIOD_MS } = options;
+  const byId = new Map(traces.map((each) => [each.traceId, each]));
+  // Without --since the gateways' own limit applies, which does not depend on this machine's clock.
+  const sinceMs = options.since === undefined ? 0 : session.terminal.wallMs() - periodMs;
+  const causes = slowGroupsOf(traces, sinceMs).map((group) => ({ ...group, trace: byId.get(group.traceId)! }));
+  const data = causes.map((group) => ({ ...group, trace: dataOf(group.trace) }));
+  const drawn = causes.map(({ trace: each }) => each);
+  await print(session, options, data, async () => slowReport(causes, periodMs, await drawingOf(session, drawn)));
+}
+
+function dataOf(each: Trace) {
+  return { ...each, slowest: { name: each.slowest.name, selfMs: each.slowest.selfMs } };
+}
+
+async function print(session: Session, { json }: Options, data: unknown[], text: () => Promise<string>): Promise<void> {
+  const { output } = session.terminal;
+  if (json) await output.write(`${JSON.stringify(data, null, 2)}\n`);
+  else if (data.length === 0 || session.settings().output !== "table") await session.print({ data, text });
   // The drawing is written as bytes, so that its color codes are not escaped. It has already escaped the names.
-  else await terminal.output.write(Buffer.from(`${await view.text()}\n`));
+  else await output.write(Buffer.from(`${await text()}\n`));
+}
+
+async function drawingOf(session: Session, traces: readonly Trace[]): Promise<Drawing> {
+  const { output, env } = session.terminal;
+  const width = (output.stream as { columns?: number } | undefined)?.columns ?? WIDTH;
+  // Node names are shown only on a terminal, because scripts read the ids from a pipe.
+  const nodes = output.isTerminal ? await namedNodes(session, traces) : [];
+  return { width, color: output.isTerminal && !env.NO_COLOR, named: (text) => withNodeNames(text, nodes) };
 }
 
 /** Spans come from admin ports, so a trace is still drawn, with ids, if the bootstrap servers cannot be reached. */
@@ -135,13 +180,13 @@ function nothingFound({ id, last, topic, query, connector }: Options): string {
   return `no requests were traced; --last shows earlier traces${probe}`;
 }
 
-async function sample(session: Session, read: ReadSpans, { seconds, last, id }: Options): Promise<Trace[]> {
+async function sample(session: Session, read: ReadSpans, { seconds, last, slow, id }: Options): Promise<Trace[]> {
   if (id !== undefined) {
     const traceId = /\b[0-9a-f]{32}\b/.exec(id.toLowerCase())?.[0];
     if (traceId === undefined) throw usageError("--id must be 32 hexadecimal digits, or a traceparent");
     return tracesOf(await read({ traceId }));
   }
-  if (last) return tracesOf(await read({}));
+  if (last || slow) return tracesOf(await read({}));
   await session.note(`sampling for ${seconds} s`);
   const sampled = await read({ sampleMs: seconds * 1_000 });
   // A record's trace may have begun before the sample.

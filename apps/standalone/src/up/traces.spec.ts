@@ -84,11 +84,14 @@ it("one trace leads from a producer's own span through gateway, broker and follo
   expect(path.map(({ service, name }) => `${service}: ${name}`)).toEqual([
     "shop: send orders",
     "moldau-gateway: kafka.Produce",
-    "moldau-gateway: broker call",
-    "moldau-broker: broker append",
-    "moldau-broker: high watermark",
-    "moldau-broker: wait for follower",
+    "moldau-broker: replicate to follower",
     "moldau-broker: follower write",
+  ]);
+  const append = inTrace("broker append")!;
+  expect([above(append)!.name, append.service, above(inTrace("write")!)]).toEqual([
+    "broker call",
+    "moldau-broker",
+    append,
   ]);
   expect(inTrace("process orders")).toMatchObject({ service: "shop", parentSpanId: producerSpanId });
   expect(deliver.parentSpanId).toBe(producerSpanId);

@@ -23,8 +23,8 @@ export interface Trace {
   slowest: Part;
 }
 
-/** Waiting for records that do not exist yet says nothing about the cluster. */
-const IDLE = "wait for data";
+/** Waiting for records that do not exist yet, or for the members of a group, says nothing about the cluster. */
+const IDLE: ReadonlySet<string> = new Set(["wait for data", "rebalance wait"]);
 
 /** Traces from the spans of all processes, in no particular order. */
 export function tracesOf(spans: readonly Span[]): Trace[] {
@@ -69,7 +69,7 @@ function traceOf(traceId: string, spans: readonly Span[]): Trace {
   for (const span of (childrenByParent.get("") ?? []).sort((a, b) => a.startMs - b.startMs)) place(span, 0, 0);
   const startMs = Math.min(...parts.map((part) => part.startMs));
   const endMs = Math.max(...parts.map((part) => part.startMs + part.durationMs));
-  const blamed = parts.filter(({ name, service }) => name !== IDLE && service !== CLI);
+  const blamed = parts.filter(({ name, service }) => !IDLE.has(name) && service !== CLI);
   const slowest = (blamed.length > 0 ? blamed : parts).reduce((a, b) => (b.selfMs > a.selfMs ? b : a));
   return { traceId, startMs, durationMs: endMs - startMs, parts, slowest };
 }
@@ -107,9 +107,9 @@ function covered(intervals: readonly Interval[], [from, to]: Interval): number {
   return sum;
 }
 
-/** The time that a trace took without waiting for records that did not exist yet. */
+/** The time that a trace took without waiting for records that did not exist yet, or for the members of a group. */
 export function workMs({ parts, durationMs }: Trace): number {
-  return durationMs - parts.reduce((sum, { name, durationMs: ms }) => (name === IDLE ? sum + ms : sum), 0);
+  return durationMs - parts.reduce((sum, { name, durationMs: ms }) => (IDLE.has(name) ? sum + ms : sum), 0);
 }
 
 const SUBJECTS = {
@@ -122,7 +122,13 @@ export type TraceFilter = Partial<Record<keyof typeof SUBJECTS, string | undefin
 
 /** The topics, queries or connectors that a trace passes through. */
 export function subjectsOf({ parts }: Trace, kind: keyof TraceFilter): string[] {
-  return [...new Set(parts.flatMap(({ attributes }) => attributes[SUBJECTS[kind]]?.toString() ?? []))];
+  const namesOf = kind === "topic" ? topicsOf : ({ attributes }: Part) => attributes[SUBJECTS[kind]]?.toString() ?? [];
+  return [...new Set(parts.flatMap((part) => namesOf(part)))];
+}
+
+/** The span of a request for several topics lists them. */
+export function topicsOf({ attributes }: Part): string[] {
+  return (attributes[SUBJECTS.topic] ?? attributes["moldau.topics"])?.toString().split(",") ?? [];
 }
 
 /** Whether the trace passes through everything that the filter names. */

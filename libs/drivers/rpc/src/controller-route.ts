@@ -77,7 +77,8 @@ export function followController(options: ControllerRouteOptions): Service<typeo
       const leftMs = endMs - options.monotonicMs();
       const isReplyLost = error instanceof PeerUnavailable && error.mayHaveBeenSent;
       if (!isReplyLost || leftMs < ATTEMPT_MIN_MS || context.signal?.aborted) throw error;
-      const recovered = await route.recoverReply({ requestId }, forwarded(context, leftMs)).catch(() => undefined);
+      const recovery = { ...context, deadlineMs: leftMs };
+      const recovered = await route.recoverReply({ requestId }, recovery).catch(() => undefined);
       if (recovered?.reply === undefined) throw error;
       return method.reply.decode(recovered.reply);
     }
@@ -92,7 +93,8 @@ export function followController(options: ControllerRouteOptions): Service<typeo
     let failedInARow = 0;
     let reasons: string[] = [];
     for (;;) {
-      const leftMs = Math.max(1, timeoutMs - (options.monotonicMs() - start));
+      const attemptStartMs = options.monotonicMs();
+      const leftMs = Math.max(1, timeoutMs - (attemptStartMs - start));
       // An attempt ends with a NOT_CONTROLLER reply (`refusal`), which may name the leader (`hint`), or with a transport
       // `failure`.
       let refusal: unknown;
@@ -103,6 +105,7 @@ export function followController(options: ControllerRouteOptions): Service<typeo
         const { errorCode, leaderId } = reply as { errorCode?: number; leaderId?: number };
         if (errorCode !== KafkaError.NOT_CONTROLLER) {
           active = target;
+          context.onActiveController?.(target, options.monotonicMs() - attemptStartMs);
           return reply;
         }
         refusal = reply;

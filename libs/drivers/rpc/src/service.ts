@@ -23,6 +23,8 @@ export interface CallContext {
    * the start of the call.
    */
   readonly recoveryMs?: number;
+  /** Called when a voter has responded as the active controller, with the duration of that last attempt. */
+  readonly onActiveController?: (voter: NodeId, attemptMs: number) => void;
   /** Aborted when the caller gives up. */
   readonly signal?: AbortSignal;
   /**

@@ -15,6 +15,7 @@ export type {
   FinishedSpan,
   GaugeReading,
   Metrics,
+  Pause,
   Span,
   SpanKind,
   SpanOptions,
@@ -24,7 +25,8 @@ export type {
 } from "./telemetry";
 export { formatTraceparent, parseTraceparent, type TraceContext } from "./traceparent";
 export { querySpans, type SpanQuery, spanQueryOf } from "./query-spans";
-export { noTracing, startChildSpan, startTracing, TRACE_KEYS, traceSettingsOf } from "./tracing";
+export { noTracing, startTracing, TRACE_KEYS, traceSettingsOf } from "./tracing";
+export { pausedMs } from "./pauses";
 export { OtelVariables } from "./otel-variables";
 export { type RecordSpans, RecordTracer, setPlace, type TracedRecord, traceHeadersOf } from "./record-tracer";
 export { ServiceTracing } from "./service-tracing";

@@ -79,7 +79,9 @@ export class RecordedSpan implements Span {
 
   child(name: string, options?: SpanOptions): Span {
     this.#isReferenced = true;
-    return new RecordedSpan(this.sink, name, { traceId: this.#traceId, spanId: this.#spanId }, options);
+    const origin = options?.origin;
+    const sink = origin === undefined ? this.sink : { ...origin, ended: (span: FinishedSpan) => this.sink.ended(span) };
+    return new RecordedSpan(sink, name, { traceId: this.#traceId, spanId: this.#spanId }, options);
   }
 
   end(error?: string, endMs = performance.now()): void {

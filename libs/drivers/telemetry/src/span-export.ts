@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import { hostname } from "node:os";
 import { within } from "@moldau/timers";
 import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type * as Resources from "@opentelemetry/resources";
@@ -39,6 +40,9 @@ const TIMER_MS_MAX = 2 ** 31 - 1;
 /** The SDK's ExportResultCode. */
 const SUCCESS = 0;
 
+/** The attributes of a resource that say where a process runs. Source: OpenTelemetry's resource conventions. */
+const OF_PLACE = /^(?:host|container|process|k8s\.(?:pod|node|container)|service\.instance)\./;
+
 const load = (name: string): unknown => createRequire(__filename)(name);
 
 /** Sends spans to an OTLP collector, with OpenTelemetry's SDK. Its packages are loaded only when this is called. */
@@ -49,9 +53,14 @@ export function startSpanExport(options: SpanExportOptions): SpanExport {
     ? new sdk.SimpleSpanProcessor({ exporter: options.exporter })
     : batches(sdk, options, variables);
   const resources = new Map([[options.service, detectResource(options, variables)]]);
-  const resourceOf = ({ service }: FinishedSpan): Resources.Resource => {
-    if (!resources.has(service)) resources.set(service, detectResource({ ...options, service }, variables));
-    return resources.get(service)!;
+  const resourceOf = ({ service, nodeId }: FinishedSpan): Resources.Resource => {
+    const isOfPeer = nodeId >= 0 && nodeId !== options.nodeId;
+    const key = isOfPeer ? `${service} ${nodeId}` : service;
+    if (!resources.has(key)) {
+      const own = detectResource({ ...options, service }, variables);
+      resources.set(key, isOfPeer ? resourceOfPeer(own, nodeId) : own);
+    }
+    return resources.get(key)!;
   };
   const limits = spanLimitsOf(variables);
   return {
@@ -76,6 +85,7 @@ function detectResource(
     "service.name": service,
     "service.namespace": "moldau",
     "service.instance.id": instance ?? String(nodeId),
+    "host.name": hostname(),
   };
   const detected = resources.detectResources({ detectors: [resources.envDetector] });
   // The detector discards a malformed list without a warning.
@@ -85,6 +95,13 @@ function detectResource(
     variables.ignore("OTEL_RESOURCE_ATTRIBUTES", "it must be key=value,… with any other = and , percent-encoded");
   }
   return resources.defaultResource().merge(resources.resourceFromAttributes(own)).merge(detected);
+}
+
+/** The resource of the spans that a gateway records from another node's reply. It keeps what describes the whole cluster. */
+function resourceOfPeer(own: Resources.Resource, nodeId: number): Resources.Resource {
+  const { resourceFromAttributes } = load("@opentelemetry/resources") as typeof Resources;
+  const shared = Object.entries(own.attributes).filter(([key]) => !OF_PLACE.test(key));
+  return resourceFromAttributes({ ...Object.fromEntries(shared), "service.instance.id": String(nodeId) });
 }
 
 /** JSON, unless the variables ask for protobuf or gRPC, which cost less. */

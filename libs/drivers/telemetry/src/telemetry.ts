@@ -53,6 +53,21 @@ export interface SpanOptions {
   startMs?: number;
   /** Only worth a span if it takes a noticeable time: left out below 0.05 ms, unless it fails. */
   isMinor?: boolean;
+  /** The node whose work the span and its parts describe, if it belongs to another process than the one that records it. */
+  origin?: Pick<FinishedSpan, "service" | "nodeId">;
+}
+
+/** A time in which the event loop of this process stood still. Monotonic ms. */
+export interface Pause {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** A slow or failed request. Requests with equal texts are counted together. */
+export interface SlowRequest {
+  readonly cause: string;
+  readonly caller: string;
+  readonly isSampled: boolean;
 }
 
 /** One span of a trace. `traceparent` is for the calls that it makes. */
@@ -99,15 +114,17 @@ export interface Tracing {
   /** From this duration on, a request is recorded although it was not sampled; Infinity for never. Unit: ms. */
   readonly slowMs: number;
   /**
-   * A span for a request that was not sampled and turned out to be slow or to fail. Undefined if there were many in the last
-   * second: in an overload every request is slow.
+   * Counts a slow or failed request for `moldau trace --slow`. Calls `record` if the request is sampled, or within a rate limit.
+   * That function must end the request's spans, and its own span last.
    */
-  openLate(name: string, options: SpanOptions & { startMs: number }): Span | undefined;
+  noteSlow(request: SlowRequest, record: () => void): void;
+  /** The latest pause of this process. `nowMs` is monotonic. */
+  lastPause(nowMs: number): Pause;
   /** Replaces settings that may change at run time. */
   adjust(settings: TraceSettings): void;
   /** Samples up to a hundred new traces a second for so long, in addition to the ratio's. */
   watch(forMs: number): void;
-  /** The last spans that ended in this process: those of its nodes and then those of its services, each oldest first. */
+  /** The last spans that ended in this process: those of its nodes, of its services, and of older slow or failed requests. */
   recent(): FinishedSpan[];
   /** Absent if nothing is recorded. */
   readonly services?: ServiceSpans;

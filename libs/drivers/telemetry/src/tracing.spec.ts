@@ -4,7 +4,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { InMemorySpanExporter } from "@opentelemetry/sdk-trace";
-import { createMetrics, createTestTelemetry, formatTraceparent, parseTraceparent, startChildSpan } from "./index";
+import { createMetrics, createTestTelemetry, formatTraceparent, parseTraceparent } from "./index";
 import { noTracing, startTracing, type RunningTracing } from "./tracing";
 
 const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -44,7 +44,7 @@ describe("tracing", () => {
 
   it("puts a request's spans into one trace", () => {
     const request = tracing.start("kafka.Produce", "", { "kafka.api_version": 9 })!;
-    const append = startChildSpan(tracing, "broker.append", request.traceparent)!;
+    const append = tracing.start("broker.append", request.traceparent)!;
     append.setAttribute("bytes", 42);
     append.end();
     request.end("refused");
@@ -64,7 +64,6 @@ describe("tracing", () => {
     expect(parseTraceparent(span.traceparent)!.traceId).toBe(traceId);
     drawn = 0.49;
     expect(tracing.start("kafka.Fetch", "")).toBeDefined();
-    expect(startChildSpan(tracing, "step", "")).toBeUndefined();
   });
 
   it("follows settings that change while it runs", () => {

@@ -1,17 +1,19 @@
 // The tracer of a process. A request is recorded if its caller's traceparent is sampled, if it is drawn by the configured
-// ratio, or while `moldau trace` watches the process. A request that was not sampled can still get a late span afterwards, if
-// it turns out slow or fails. The spans of services (HTTP services, queries and connectors) are kept and watched separately
+// ratio, or while `moldau trace` watches the process. A request that turns out slow or fails is recorded
+// regardless. The spans of services (HTTP services, queries and connectors) are kept and watched separately
 // from those of the Kafka roles.
 import type { Config } from "@moldau/config-keys";
 import type * as Sdk from "@opentelemetry/sdk-trace";
 import type { Logger } from "pino";
 import type { OtelVariables } from "./otel-variables";
 import { ParentBudget } from "./parent-budget";
+import { Pauses } from "./pauses";
 import { RecentSpans } from "./recent-spans";
 import { RecordedSpan } from "./recorded-span";
+import { SlowRequests } from "./slow-requests";
 import { startSpanExport } from "./span-export";
 import { parseTraceparent } from "./traceparent";
-import type { Attributes, Metrics, Span, TraceSettings, Tracing } from "./telemetry";
+import type { FinishedSpan, Metrics, Pause, Span, TraceSettings, Tracing } from "./telemetry";
 
 export interface TracingOptions extends TraceSettings {
   service: string;
@@ -38,8 +40,6 @@ export interface RunningTracing extends Tracing {
 
 /** Spans that a process keeps for `moldau trace`: about two megabytes. */
 const RECENT_MAX = 4_096;
-/** Slow and failed requests that are recorded in a second without having been sampled. */
-const LATE_PER_SECOND = 20;
 /** The interval between two traces for `moldau trace`. */
 const WATCH_EVERY_MS = 10;
 
@@ -63,6 +63,8 @@ export function traceSettingsOf(config: Pick<Config, "number">): TraceSettings {
   return { sampleRatio: config.number(ratio), slowMs: config.number(slow), parentsPerSecond: config.number(parents) };
 }
 
+const NO_PAUSE: Pause = { fromMs: -Infinity, toMs: -Infinity };
+
 /** Records nothing. */
 export const noTracing: RunningTracing = {
   start: () => undefined,
@@ -71,7 +73,8 @@ export const noTracing: RunningTracing = {
   isParentBased: false,
   parentBudget: undefined,
   slowMs: Infinity,
-  openLate: () => undefined,
+  noteSlow: () => undefined,
+  lastPause: () => NO_PAUSE,
   adjust: () => undefined,
   watch: () => undefined,
   recent: () => [],
@@ -116,12 +119,15 @@ export function startTracing(options: TracingOptions): RunningTracing {
   let watchUntilMs = 0;
   let servicesWatchedUntilMs = 0;
   let lastWatchSampleMs = 0;
-  let lateSinceMs = 0;
-  let lateCount = 0;
+  const slowRequests = new SlowRequests();
+  const pauses = new Pauses();
+  /** Collects the spans of the slow request that is being recorded. */
+  let ofSlowRequest: FinishedSpan[] | undefined;
   const sink = {
     service,
     nodeId,
-    ended(span: Parameters<RecentSpans["add"]>[0]) {
+    ended(span: FinishedSpan) {
+      ofSlowRequest?.push(span);
       recent.add(span);
       collector?.add(span);
     },
@@ -159,17 +165,25 @@ export function startTracing(options: TracingOptions): RunningTracing {
     get slowMs() {
       return slowMs;
     },
-    openLate(name, spanOptions) {
-      const nowMs = performance.now();
-      if (nowMs - lateSinceMs >= 1_000) {
-        lateSinceMs = nowMs;
-        lateCount = 0;
-      }
-      return ++lateCount > LATE_PER_SECOND ? undefined : new RecordedSpan(sink, name, "", spanOptions);
+    noteSlow(request, record) {
+      slowRequests.add(request, performance.now(), () => {
+        const spans = (ofSlowRequest = []);
+        try {
+          record();
+        } finally {
+          ofSlowRequest = undefined;
+        }
+        return spans;
+      });
     },
+    lastPause: (nowMs) => pauses.last(nowMs),
     adjust,
     watch: (forMs) => void (watchUntilMs = Math.max(watchUntilMs, performance.now() + forMs)),
-    recent: () => [...recent.all(), ...recentOfServices.all()],
+    recent() {
+      const slow = slowRequests.spans(performance.now());
+      const ids = new Set(slow.map(({ spanId }) => spanId));
+      return [...recent.all().filter(({ spanId }) => !ids.has(spanId)), ...recentOfServices.all(), ...slow];
+    },
     services: {
       get ratio() {
         return ratio;
@@ -183,20 +197,8 @@ export function startTracing(options: TracingOptions): RunningTracing {
       export: (span) => collector?.add(span),
     },
     async shutdown() {
+      pauses.stop();
       await collector?.shutdown();
     },
   };
-}
-
-/**
- * Starts a child span, never a new trace. For roles behind the gateway, whose callers send an empty traceparent if nothing is
- * recorded.
- */
-export function startChildSpan(
-  tracing: Tracing,
-  name: string,
-  parent: string,
-  attributes?: Attributes,
-): Span | undefined {
-  return parent === "" ? undefined : tracing.start(name, parent, attributes);
 }

@@ -7,6 +7,7 @@ import {
   ControllerDefinition,
   KafkaAnswer,
   type KafkaCall,
+  newPhases,
 } from "@moldau/contracts";
 import {
   adoptEarlierTopics,
@@ -27,7 +28,7 @@ import {
   ownFeatureRecords,
 } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
-import { rateLimited, startChildSpan } from "@moldau/telemetry";
+import { rateLimited } from "@moldau/telemetry";
 import { type Balancer, startBalancer } from "./balancer/start-balancer";
 import { tenantChanges } from "./change-tenants";
 import { workloadChanges } from "./change-workloads";
@@ -406,7 +407,7 @@ function controllerService(
   metadata.onChange(({ nodes, after }) => {
     for (const id of nodes) if (!after.brokers.has(id)) heartbeats.delete(id);
   });
-  const { log, tracing } = telemetry;
+  const { log } = telemetry;
   const source = { metadata, quorum, stopping };
   const handling: ControllerContext = {
     queue,
@@ -446,19 +447,16 @@ function controllerService(
   const replies = new RecentReplies(quorum);
   return {
     ...nodeServices({ queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log }),
-    handle: replies.keep(KafkaAnswer, async (call: KafkaCall, { traceparent }) => {
-      const span = startChildSpan(tracing, "controller.handle", traceparent);
-      span?.setAttribute("kafka.api", call.apiKey);
+    handle: replies.keep(KafkaAnswer, async (call: KafkaCall) => {
+      const arrivedMs = clock.monotonicMs();
       try {
         const answer = await handleCall(call, handling, quorum);
-        span?.end();
-        return answer;
+        return { ...answer, phases: newPhases(clock.monotonicMs() - arrivedMs) };
       } catch (error) {
         rateLimited(log).error(
           { err: error, apiKey: call.apiKey, apiVersion: call.apiVersion },
           "a request could not be handled",
         );
-        span?.end(String(error));
         throw error;
       }
     }),

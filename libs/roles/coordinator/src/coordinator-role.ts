@@ -1,5 +1,5 @@
 import { KafkaError } from "@moldau/base";
-import { CoordinatorDefinition, type KafkaAnswer, type PrepareShardsRequest } from "@moldau/contracts";
+import { CoordinatorDefinition, type KafkaAnswer, microseconds, type PrepareShardsRequest } from "@moldau/contracts";
 import {
   seesOwnRegistration,
   type Role,
@@ -12,7 +12,7 @@ import {
 import type { GroupEvent } from "@moldau/groups";
 import { changesRewinds, shardMoves } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
-import { type Cell, startChildSpan } from "@moldau/telemetry";
+import type { Cell } from "@moldau/telemetry";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import type { ApiContext } from "./apis/api";
 import { createFindGroups } from "./find-groups";
@@ -29,6 +29,7 @@ import { whyNoStreamsGroups } from "./groups/streams-settings-of";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
 import { LOAD_BYTES_MAX, OwnedShards, type ShardsBase } from "./shards/owned-shards";
+import { RequestTiming } from "./shards/request-timing";
 import type { ShardIdentity } from "./shards/shard-log";
 import { RebalanceHistory } from "./groups/rebalance-history";
 import { servedApis } from "./coordinator-apis";
@@ -248,33 +249,27 @@ function apiContext(context: RoleContext<"coordinator">, parts: CoordinatorParts
  * metadata may lack topics and features, and clients would take these errors for permanent.
  */
 function coordinatorService(
-  { nodeId, telemetry }: RoleContext<"coordinator">,
+  { clock }: RoleContext<"coordinator">,
   api: ApiContext,
   serves: () => boolean,
 ): Omit<Service<typeof CoordinatorDefinition>, "prepareShards" | "findGroups"> {
   return {
-    async handle(call, { signal, traceparent }): Promise<KafkaAnswer> {
+    async handle(call, { signal }): Promise<KafkaAnswer> {
       if (!serves()) return { body: new Uint8Array(0), errorCode: KafkaError.NOT_COORDINATOR };
       const handler = servedApis.get(call.apiKey);
       if (handler === undefined) throw new Error(`the coordinator does not support API ${call.apiKey}`);
+      const arrivedMs = clock.monotonicMs();
       if (call.body.length > LARGE_BYTES) await nextTurn();
-      const span = startChildSpan(telemetry.tracing, "coordinator.handle", traceparent);
-      span?.setAttribute("kafka.api", call.apiKey);
-      span?.setAttribute("moldau.node.id", nodeId);
-      try {
-        const overLimit = newGroupRejection(api.shards, api.admission, {
-          ignoresTenantLimit: call.principal === NODE_PRINCIPAL,
-        });
-        const traced = span === undefined ? api.shards : api.shards.tracedBelow(span);
-        const shards = withHolds(traced, call, () => api.image(), overLimit);
-        const body = await handler(call, Object.assign({}, api, { shards }), signal);
-        span?.end();
-        if (body.length > LARGE_BYTES) await nextTurn();
-        return { body };
-      } catch (error) {
-        span?.end(String(error));
-        throw error;
-      }
+      const overLimit = newGroupRejection(api.shards, api.admission, {
+        ignoresTenantLimit: call.principal === NODE_PRINCIPAL,
+      });
+      const timing = new RequestTiming();
+      const shards = withHolds(api.shards, call, () => api.image(), overLimit, timing);
+      const transactions = api.transactions.timedBy(timing);
+      const body = await handler(call, Object.assign({}, api, { shards, transactions }), signal);
+      if (body.length > LARGE_BYTES) await nextTurn();
+      timing.phases.totalUs = microseconds(clock.monotonicMs() - arrivedMs);
+      return { body, phases: timing.phases };
     },
     verifyTransaction: (request, { signal }) => verifyTransaction(request, { ...api, serves: serves() }, signal),
     findTransactions: (request) => findTransactions(request, api.transactions.shards, () => api.image()),

@@ -31,3 +31,9 @@ it("does not show the full name of an offered topic", () => {
   expect(visible).toHaveLength(1);
   expect(JSON.stringify(visible)).not.toContain("bank.");
 });
+
+it("shows a request's topics in the tenant's names, and no machine of the cluster", () => {
+  const attributes = { ...request("shop"), "moldau.topics": "shop.a,bank.rates,shop.b", "host.name": "node-1" };
+  const [visible] = spansOfTenant([span("own", "", attributes)], { name: "shop", prefix: "shop." });
+  expect(visible!.attributes).toEqual({ ...request("shop"), "moldau.topics": "a,b" });
+});

@@ -6,6 +6,10 @@ const TENANT = "moldau.tenant";
 /** The spans of requests and of deliveries have this attribute. */
 const CLIENT_ID = "messaging.client.id";
 const NAMES = ["messaging.destination.name", "messaging.consumer.group.name", "messaging.kafka.transactional.id"];
+/** The topics of a request for several, separated by commas. */
+const TOPICS = "moldau.topics";
+/** The cluster's own machines. */
+const HOSTS = ["host.name", "network.peer.address"];
 /** Replaces the name of an offered topic, whose full name would reveal the prefix of its owner. */
 const OFFERED_TOPIC = "an offered topic";
 
@@ -41,6 +45,14 @@ function namesOf({ attributes }: Span): string[] {
 function withoutPrefix<S extends Span>(span: S, prefix: string): S {
   const attributes = { ...span.attributes };
   let { name, error } = span;
+  for (const key of HOSTS) delete attributes[key];
+  if (TOPICS in attributes) {
+    const own = String(attributes[TOPICS])
+      .split(",")
+      .filter((topic) => topic.startsWith(prefix));
+    if (own.length === 0) delete attributes[TOPICS];
+    else attributes[TOPICS] = own.map((topic) => topic.slice(prefix.length)).join();
+  }
   for (const key of NAMES.filter((each) => each in attributes)) {
     const full = String(attributes[key]);
     const isOwn = full.startsWith(prefix);

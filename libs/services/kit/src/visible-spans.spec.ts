@@ -19,6 +19,7 @@ const open = span({ "messaging.destination.name": "sales" });
 
 it.each([
   span({ "messaging.destination.name": "secret" }, { name: "wait in secret" }),
+  span({ "moldau.topics": "sales,secret" }),
   span({ "messaging.consumer.group.name": "secret" }),
   span({ "moldau.possible_groups": '["billing","secret"]' }),
   span({ "moldau.sql.query": "CSAS_secret", "moldau.acl.topics": "sales,secret" }),
@@ -28,6 +29,17 @@ it.each([
   const visible = await visibleSpans([open, hidden, request], user);
   expect(JSON.stringify(visible)).not.toContain("secret");
   expect(visible).toMatchObject([open, { durationMs: 1 }, { error: "failed" }]);
+});
+
+it("shows who has sent a request only to administrators", async () => {
+  const caller = { "user.name": "User:ann", "client.address": "10.0.0.7", "messaging.kafka.transactional.id": "till" };
+  const request = span({ ...open.attributes, ...caller });
+  expect(await visibleSpans([request], user)).toEqual([open]);
+  const authorizedOperations: typeof user.authorizedOperations = async (names) => ({
+    ...(await user.authorizedOperations(names)),
+    cluster: ["alter"],
+  });
+  expect(await visibleSpans([request], { ...user, authorizedOperations })).toEqual([request]);
 });
 
 it("leaves a trace whole if the user may describe all of it", async () => {

@@ -3,13 +3,18 @@ import type { Admin } from "@moldau/client";
 import type { FinishedSpan } from "@moldau/telemetry";
 
 const TOPIC = "messaging.destination.name";
+/** The topics of a request for several, separated by commas. */
+const TOPICS = "moldau.topics";
 const GROUP = "messaging.consumer.group.name";
 const POSSIBLE_GROUPS = "moldau.possible_groups";
 /** The topics whose ACLs apply to the span's query or connector, separated by commas. */
 const GUARDS = "moldau.acl.topics";
 /** The attributes that name a query or connector. They are shown only to users who may describe all its `GUARDS` topics. */
 const OF_WORKLOAD = ["moldau.sql.query", "moldau.connect.connector", "server.address", GUARDS];
+/** Gateways of release 0.7 also set the second. */
 const CLIENT_IDS = ["messaging.client.id", "messaging.client_id"];
+/** Who has sent a request, and from where. The permission for its topic does not extend to these. */
+const OF_CALLER = ["user.name", "client.address", "client.port", "messaging.kafka.transactional.id"];
 const ERROR_WITHOUT_NAMES = /^(?:[A-Z_]+|HTTP \d+)$/;
 const HIDDEN = "(hidden)";
 
@@ -30,26 +35,31 @@ export async function visibleSpans<S extends Span>(spans: readonly S[], user: Us
   const hiddenKeys = spans.map((span) => hiddenKeysOf(span, may));
   // A trace is restricted if any of its spans has a hidden name.
   const restricted = new Set(spans.filter((_, i) => hiddenKeys[i]!.length > 0).map(({ traceId }) => traceId));
-  const withTopic = new Set(spans.filter(({ attributes }) => TOPIC in attributes).map(({ traceId }) => traceId));
-  return spans.map((span, i) => {
+  const withTopic = new Set(spans.filter((span) => topicsOf(span).length > 0).map(({ traceId }) => traceId));
+  return spans.map((whole, i) => {
+    const span = may.isAdministrator ? whole : without(whole, OF_CALLER);
     const { traceId, name, attributes, error } = span;
     // Client ids and error messages often contain the name of a group, a query or a topic.
     if (!restricted.has(traceId) && (may.isAdministrator || withTopic.has(traceId))) return span;
     const hidden = [...hiddenKeys[i]!, ...CLIENT_IDS];
     const suffix = ` ${attributes[TOPIC]}`;
     return {
-      ...span,
+      ...without(span, hidden),
       name: hidden.includes(TOPIC) && name.endsWith(suffix) ? `${name.slice(0, -suffix.length)} ${HIDDEN}` : name,
-      attributes: Object.fromEntries(Object.entries(attributes).filter(([key]) => !hidden.includes(key))),
       ...(error !== undefined && !ERROR_WITHOUT_NAMES.test(error) && { error: "failed" }),
     };
   });
 }
 
+function without<S extends Span>(span: S, keys: readonly string[]): S {
+  const kept = Object.entries(span.attributes).filter(([key]) => !keys.includes(key));
+  return { ...span, attributes: Object.fromEntries(kept) };
+}
+
 function hiddenKeysOf(span: Span, may: Permissions): string[] {
   const guards = guardsOf(span);
   const hidden = [
-    ...(topicsOf(span).every(may.topic) ? [] : [TOPIC]),
+    ...(topicsOf(span).every(may.topic) ? [] : [TOPIC, TOPICS]),
     ...(groupsOf(span).every(may.group) ? [] : [GROUP, POSSIBLE_GROUPS]),
     // Without guards, nothing shows that the user may see the workload.
     ...(may.isAdministrator || (guards.length > 0 && guards.every(may.topic)) ? [] : OF_WORKLOAD),
@@ -71,7 +81,7 @@ async function permissionsFor(spans: readonly Span[], user: User): Promise<Permi
 }
 
 function topicsOf({ attributes }: Span): string[] {
-  return TOPIC in attributes ? [String(attributes[TOPIC])] : [];
+  return TOPIC in attributes ? [String(attributes[TOPIC])] : (attributes[TOPICS]?.toString().split(",") ?? []);
 }
 
 function guardsOf({ attributes }: Span): string[] {

@@ -7,6 +7,7 @@ export * from "./process";
 export * from "./quantities";
 export * from "./quotas";
 export * from "./records";
+export type * from "./request-causes";
 export type * from "./routes";
 export * from "./schemas";
 export * from "./search-pattern";

@@ -5,6 +5,7 @@ import type * as Mirrors from "./mirrors";
 import type { Dependents, Pipeline, PipelineQuery } from "./pipeline";
 import type { LoadSample } from "./process";
 import type * as Records from "./records";
+import type { SlowGroup } from "./request-causes";
 import type * as Registry from "./schemas";
 import type { HotKeys, SkewQuery, SkewRow } from "./skew";
 import type { QueryRow, SqlCatalog } from "./sql";
@@ -85,7 +86,7 @@ export interface Reads {
   compatibility: Route<{ subject?: string }, Registry.Compatibility>;
   traces: Route<
     PageQuery & { sample?: boolean; topic?: string; query?: string; connector?: string },
-    Page<View.TraceRow> & Pick<View.Trace, "problems">
+    Page<View.TraceRow> & Pick<View.Trace, "problems"> & { causes: SlowGroup[] }
   >;
   trace: Route<{ id: string }, View.Trace>;
   "sql-catalog": Route<object, SqlCatalog>;

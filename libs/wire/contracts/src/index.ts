@@ -14,3 +14,4 @@ export type { LocalReadResult } from "./local-read-result";
 export { pushAround } from "./push-codec";
 export { WireError } from "./wire";
 export { newAppendResult, newReadResult, newShareResult } from "./new-results";
+export { microseconds, newPhases } from "./phases";

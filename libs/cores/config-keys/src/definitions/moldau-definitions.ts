@@ -206,7 +206,8 @@ export const moldauRows = {
     type: "int",
     default: 1_000,
     documentation:
-      "Requests that take longer than this are traced regardless of the sampling ratio, as are failed requests; " +
+      "Requests that take this much longer than the wait that their client has requested are traced regardless of the " +
+      "sampling ratio, as are failed requests; " +
       "0 traces only failed requests.",
     min: 0,
     mode: "cluster-wide",

@@ -86,7 +86,9 @@ export const STORAGE_PROBLEMS = {
     level: "degraded",
     text: (facts: Names) => partitions(facts, "under-replicated"),
     cause: "A replica is out of sync, because its broker is down, has a full disk, or is too slow.",
-    remedy: "Start that broker, or check its log. `moldau doctor` identifies it, and checks its disks and connections.",
+    remedy:
+      "Start that broker, or check its log. `moldau doctor` identifies it, and checks its disks and connections. " +
+      "`moldau trace --slow` shows which clients have waited for it.",
     alerts: ["MoldauPartitionsUnderReplicated"],
   },
   "hidden-partitions-offline": {

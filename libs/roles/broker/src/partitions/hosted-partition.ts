@@ -12,7 +12,16 @@
 //
 // A stream is a connection on which the leader pushes batches to a follower or a gateway. The low watermark is the lowest log
 // start offset of the in-sync replicas, for which DeleteRecords waits.
-import { assert, InFlightMap, InvariantError, KafkaError, type KafkaErrorCode, type Uuid } from "@moldau/base";
+import {
+  assert,
+  InFlightMap,
+  InvariantError,
+  KafkaError,
+  type KafkaErrorCode,
+  NO_NODE,
+  type NodeId,
+  type Uuid,
+} from "@moldau/base";
 import { type Effects, PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
 import { AppendQueue } from "./append-queue";
@@ -53,8 +62,8 @@ export interface StreamListener {
 
 /** An append that waits for replicas or the disk. */
 export interface AppendWaiter {
-  /** The append is replicated as its acks setting requires, or has failed. */
-  onWaitOver(error: KafkaErrorCode): void;
+  /** The append is replicated as its acks setting requires, or has failed. For `lastWriter`, see `settle`. */
+  onWaitOver(error: KafkaErrorCode, lastWriter: NodeId): void;
 }
 
 const NO_STREAMS: readonly StreamListener[] = [];
@@ -252,8 +261,11 @@ export class HostedPartition {
     for (const stream of this.#streams) stream.onWritten?.(batch, nowMs);
   }
 
-  /** Carries out the effects of the last steps of `replica`. Call it after each step. */
-  settle(): void {
+  /**
+   * Carries out the effects of the last steps of `replica`. Call it after each step. `writer` is the replica whose write or sync
+   * the step has reported, if any: the appends that complete now have waited for that one.
+   */
+  settle(writer: NodeId = NO_NODE): void {
     const effects = this.replica.takeEffects();
     if (!effects) return;
     if (effects.highWatermarkMoved) this.log.highWatermark = this.replica.highWatermark;
@@ -261,7 +273,7 @@ export class HostedPartition {
     for (const { waitId, error } of effects.completed) {
       const waiter = this.#appendWaits.get(waitId);
       this.#appendWaits.delete(waitId);
-      waiter?.onWaitOver(error);
+      waiter?.onWaitOver(error, writer);
     }
     const { readWaits } = this;
     const wasConfirming = this.#isConfirming;
@@ -300,7 +312,7 @@ export class HostedPartition {
     }
     this.#isSyncing = false;
     this.replica.onSynced(this.generation === generation ? endOffset : 0, this.#host.nowMs());
-    this.settle();
+    this.settle(this.#host.nodeId);
     markReported();
   }
 

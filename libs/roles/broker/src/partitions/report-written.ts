@@ -66,5 +66,5 @@ async function reportLater({ fsync, clock }: WriteSettings, hosted: HostedPartit
 function report(hosted: HostedPartition, { pushed, endOffset, sizeBytes }: LogWrite, nowMs: number): void {
   if (pushed !== undefined) hosted.push(pushed, nowMs);
   hosted.replica.onWritten(endOffset, sizeBytes, nowMs);
-  hosted.settle();
+  hosted.settle(hosted.replica.nodeId);
 }

@@ -1,16 +1,23 @@
-import { KafkaError, type KafkaErrorCode } from "@moldau/base";
-import { type AppendPartition, type AppendReply, type AppendRequest, newAppendResult } from "@moldau/contracts";
+import { KafkaError, NO_NODE } from "@moldau/base";
+import {
+  type AppendPartition,
+  type AppendReply,
+  type AppendRequest,
+  microseconds,
+  newAppendResult,
+  newPhases,
+  type Phases,
+} from "@moldau/contracts";
 import { LoopTurn } from "@moldau/host";
 import type { CallContext } from "@moldau/rpc";
 import type { PartitionLog } from "@moldau/segment-store";
-import { type Span, startChildSpan } from "@moldau/telemetry";
+import { pausedMs } from "@moldau/telemetry";
 import type { BrokerCore } from "../broker-core";
 import type { Deduplication } from "../deduplication/deduplication";
 import type { WheelTimer } from "../timer-wheel";
 import { type AppendOwner, ClientAppend } from "./client-append";
-import { recordSlowAppend } from "./trace-append";
 
-/** In larger requests, only the appends of sampled records have spans of their own. A request with thousands would fill a trace. */
+/** In larger requests, only the batches with sampled records have their replication traced. A request with thousands would fill a trace. */
 const TRACED_PARTITIONS_MAX = 32;
 
 /**
@@ -61,7 +68,6 @@ function fullLogOf(core: BrokerCore, { partitions }: AppendRequest): PartitionLo
 class AppendCall implements AppendOwner {
   readonly #core: BrokerCore;
   readonly #call: CallContext;
-  readonly #span: Span | undefined;
   readonly #appends: ClientAppend[] = [];
   /**
    * When the request arrived, and when its appends began (both monotonic). They differ if the request has waited for a full write
@@ -70,6 +76,8 @@ class AppendCall implements AppendOwner {
   readonly #arrivedMs: number;
   #begunMs: number;
   #pending: number;
+  /** The append that has its result last. */
+  #last: ClientAppend | undefined;
   #hasFailed = false;
   #hasLeaderMoved = false;
   /** The timer, which is set once the request has to wait. */
@@ -84,14 +92,12 @@ class AppendCall implements AppendOwner {
   ) {
     this.#core = core;
     this.#call = call;
-    this.#span = startChildSpan(core.tracing, "broker append", call.traceparent);
     this.#arrivedMs = this.#begunMs = core.clock.monotonicMs();
     this.#pending = request.partitions.length;
   }
 
   noteQueued(): void {
     this.#begunMs = this.#core.clock.monotonicMs();
-    this.#span?.child("queue", { startMs: this.#arrivedMs }).end();
   }
 
   serve(): Promise<AppendReply> {
@@ -105,12 +111,15 @@ class AppendCall implements AppendOwner {
     });
   }
 
-  spanOf({ sampled }: AppendPartition): Span | undefined {
-    if (this.#span === undefined || this.request.partitions.length <= TRACED_PARTITIONS_MAX) return this.#span;
-    return sampled?.records.some(({ appendParent }) => appendParent === "") ? this.#span : undefined;
+  traceparentOf({ sampled }: AppendPartition): string {
+    const { traceparent } = this.#call;
+    if (traceparent === "" || this.request.partitions.length <= TRACED_PARTITIONS_MAX) return traceparent;
+    return sampled?.records.some(({ appendParent }) => appendParent === "") ? traceparent : "";
   }
 
-  onResult(errorCode: KafkaErrorCode): void {
+  onResult(append: ClientAppend): void {
+    const { errorCode } = append.result;
+    this.#last = append;
     this.#hasFailed ||= errorCode !== KafkaError.NONE;
     this.#hasLeaderMoved ||= errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER;
     if (--this.#pending > 0) return;
@@ -153,16 +162,35 @@ class AppendCall implements AppendOwner {
     // `requestIsFree` lets the caller reuse the memory of the request. After an error, such as a timeout, a batch may still be
     // in a log's queue.
     if (!this.#hasFailed) this.#call.requestIsFree?.();
-    if (this.#span !== undefined) this.#endSpan(this.#span, partitions);
-    else if (core.clock.monotonicMs() - this.#arrivedMs > core.tracing.slowMs)
-      recordSlowAppend(core, this.request, this.#arrivedMs, this.#begunMs);
-    return { partitions, metadataOffset: this.#hasLeaderMoved ? core.observer.image.offset : undefined };
+    const metadataOffset = this.#hasLeaderMoved ? core.observer.image.offset : undefined;
+    return { partitions, metadataOffset, phases: this.#phases() };
   }
 
-  #endSpan(span: Span, results: AppendReply["partitions"]): void {
-    span.setAttribute("partitions", results.length);
-    span.setAttribute("moldau.node.id", this.#core.nodeId);
-    span.end(results.find(({ errorCode }) => errorCode !== KafkaError.NONE)?.errorMessage);
+  #phases(): Phases {
+    const { clock, nodeId, tracing } = this.#core;
+    const nowMs = clock.monotonicMs();
+    const phases = newPhases(nowMs - this.#arrivedMs);
+    phases.backlogUs = microseconds(this.#begunMs - this.#arrivedMs);
+    const last = this.#last;
+    if (last === undefined) return phases;
+    const writtenMs = Math.min(last.writtenMs, nowMs);
+    const writeMs = Math.min(last.writeMs, nowMs);
+    const validateMs = Math.min(last.validateMs, writeMs);
+    // The batch has waited for the request's earlier writes, if they blocked the event loop.
+    let earlierWritesMs = 0;
+    for (const each of this.#appends)
+      if (each.writtenMs <= validateMs) earlierWritesMs += each.writtenMs - each.writeMs;
+    phases.queueUs = microseconds(validateMs - this.#begunMs - earlierWritesMs);
+    phases.validateUs = microseconds(writeMs - validateMs);
+    phases.diskUs = microseconds(writtenMs - writeMs + Math.min(earlierWritesMs, validateMs - this.#begunMs));
+    // While this process stood still, it could not have read an acknowledgement.
+    const waitedUs = microseconds(nowMs - writtenMs - pausedMs(tracing.lastPause(nowMs), writtenMs, nowMs));
+    if (last.awaitedId === nodeId) phases.syncUs = waitedUs;
+    else if (last.awaitedId !== NO_NODE) {
+      phases.replicationUs = waitedUs;
+      phases.peerId = last.awaitedId;
+    }
+    return phases;
   }
 }
 

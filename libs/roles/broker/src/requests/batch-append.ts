@@ -1,9 +1,8 @@
-import { assert, KafkaError, type KafkaErrorCode, kafkaErrorName } from "@moldau/base";
+import { assert, KafkaError, type KafkaErrorCode, NO_NODE, type NodeId } from "@moldau/base";
 import { refusalOf } from "@moldau/compression";
 import type { RecordError, SampledRecord } from "@moldau/contracts";
 import type { AppendCandidate } from "@moldau/partition";
 import { type BatchHeader, type ControlMarker, isControl, patchBatch, readControlMarker } from "@moldau/record-batch";
-import type { Span } from "@moldau/telemetry";
 import type { BrokerCore } from "../broker-core";
 import { localAppendOutcome } from "../mirroring/local-access";
 import type { AppendWaiter, HostedPartition } from "../partitions/hosted-partition";
@@ -21,8 +20,8 @@ export interface ValidBatch extends Omit<AppendCandidate, "marker"> {
   readonly internal: boolean;
   /** The offset of the caller's metadata. */
   readonly metadataOffset?: number | undefined;
-  /** The request's span, set only if the request is sampled for tracing. */
-  readonly span?: Span | undefined;
+  /** The request's trace context; empty unless it is sampled. */
+  readonly traceparent?: string;
   readonly sampled?: readonly SampledRecord[] | undefined;
 }
 
@@ -57,7 +56,14 @@ export abstract class BatchAppend implements AppendWaiter {
   #waitId = 0;
   #baseOffset = -1;
   #pushed: PushedBatch | undefined;
-  #endTrace: ((error?: string) => void) | undefined;
+  /** The in-sync replicas at the time of the write, and the offset that they have to reach. */
+  #isr: ReadonlySet<NodeId> | undefined;
+  #endOffset = -1;
+  /** When the write began, and when the log had the batch (monotonic); Infinity until then. */
+  writeMs = Infinity;
+  writtenMs = Infinity;
+  /** The replica for which the append has waited longest; NO_NODE if that is unknown. */
+  awaitedId: NodeId = NO_NODE;
   /** -1 unless the topic has LogAppendTime. */
   protected logAppendTimeMs = -1;
 
@@ -82,7 +88,7 @@ export abstract class BatchAppend implements AppendWaiter {
     // With acks=0, the wait for the write is the only backpressure.
     if (this.#state === "releasing") return;
     if (this.#state === "waiting") {
-      this.#endTrace?.(TIMED_OUT.message);
+      this.awaitedId = this.#laggard();
       this.#hosted!.cancelAppendWait(this.#waitId);
     }
     this.reject(TIMED_OUT);
@@ -115,6 +121,10 @@ export abstract class BatchAppend implements AppendWaiter {
     this.#hosted = hosted;
     this.#waitId = decision.waitId;
     this.#baseOffset = decision.baseOffset;
+    this.#endOffset = decision.baseOffset + header.lastOffsetDelta + 1;
+    this.#isr = replica.isr;
+    this.writeMs = this.core.clock.monotonicMs();
+    if (decision.kind === "duplicate") this.writtenMs = this.writeMs;
     this.#state = decision.waitId === 0 ? "releasing" : "waiting";
     if (decision.waitId !== 0) hosted.addAppendWait(decision.waitId, this);
     if (settings.logAppendTime) this.logAppendTimeMs = decision.kind === "duplicate" ? decision.timestamp : nowMs;
@@ -124,10 +134,19 @@ export abstract class BatchAppend implements AppendWaiter {
     else this.#releaseAfter(reported);
   }
 
-  onWaitOver(error: KafkaErrorCode): void {
+  onWaitOver(error: KafkaErrorCode, lastWriter: NodeId): void {
     assert(this.#state === "waiting", "only a waiting append has a wait");
     this.#state = "releasing";
+    this.awaitedId = lastWriter === NO_NODE ? this.#laggard() : lastWriter;
     this.#release(error);
+  }
+
+  /** The replica that still lacks the batch, after a timeout or a change of the ISR. */
+  #laggard(): NodeId {
+    const { state, logEndOffset } = this.#hosted!.replica;
+    if (state.role !== "leader") return NO_NODE;
+    const lacksBatch = (id: NodeId) => (state.followers.get(id)?.logEndOffset ?? logEndOffset) < this.#endOffset;
+    return [this.core.nodeId, ...this.#isr!].find(lacksBatch) ?? this.core.nodeId;
   }
 
   #appendToLog(
@@ -144,13 +163,10 @@ export abstract class BatchAppend implements AppendWaiter {
     const lastOffset = baseOffset + header.lastOffsetDelta;
     const endOffset = lastOffset + 1;
     const sizeBytes = bytes.length;
-    const isTraced = batch.span !== undefined || batch.sampled !== undefined;
-    const startMs = isTraced ? core.clock.monotonicMs() : 0;
     const written = hosted.log.append([{ bytes, baseOffset, lastOffset, maxTimestamp, leaderEpoch, aborted }], nowMs);
-    if (isTraced) {
-      const traced = { baseOffset, endOffset, sizeBytes, startMs, written, waits: this.#waitId !== 0 };
-      this.#endTrace = traceAppend(core, hosted, batch, traced);
-    }
+    if (written === undefined) this.writtenMs = core.clock.monotonicMs();
+    else this.#noteWhenWritten(written);
+    if (batch.traceparent || batch.sampled) traceAppend(core, hosted, batch, { baseOffset, endOffset, written });
     hosted.snapshots.afterAppend(sizeBytes);
     hosted.cells.messagesIn.value += header.recordCount;
     hosted.cells.bytesIn.value += sizeBytes;
@@ -159,12 +175,16 @@ export abstract class BatchAppend implements AppendWaiter {
     return reportWritten(core, hosted, { written, endOffset, sizeBytes, pushed: this.#pushed, nowMs });
   }
 
+  #noteWhenWritten(written: Promise<void>): void {
+    const note = () => void (this.writtenMs = this.core.clock.monotonicMs());
+    written.then(note, note);
+  }
+
   #releaseAfter(reported: Promise<void>): void {
     void reported.then(() => this.#release(KafkaError.NONE));
   }
 
   #release(error: KafkaErrorCode): void {
-    this.#endTrace?.(error === KafkaError.NONE ? undefined : kafkaErrorName(error));
     if (this.#pushed?.isBorrowed) this.#endAfterPush(this.#pushed, error);
     else this.#end(error);
   }

@@ -3,7 +3,6 @@ import { prepareForAppend, type PreparedBatch, refusalOf } from "@moldau/compres
 import { type AppendPartition, type AppendRequest, type AppendResult, newAppendResult } from "@moldau/contracts";
 import { isInternalTopic } from "@moldau/metadata";
 import { type AppendRules, isControl, isTransactional } from "@moldau/record-batch";
-import type { Span } from "@moldau/telemetry";
 import type { BrokerCore } from "../broker-core";
 import type { ComparedIds, Deduplication } from "../deduplication/deduplication";
 import { hasSpaceFor } from "../directories/disk-space";
@@ -16,10 +15,10 @@ import { appendVerified } from "./verified-append";
 export interface AppendOwner {
   readonly request: AppendRequest;
   readonly deduplication: Deduplication;
-  /** The span below which this append is recorded, if any. */
-  spanOf(asked: AppendPartition): Span | undefined;
+  /** The trace context below which the replication of this batch is recorded; empty for none. */
+  traceparentOf(asked: AppendPartition): string;
   /** Called once for each append, when it has its result. */
-  onResult(errorCode: KafkaErrorCode): void;
+  onResult(append: ClientAppend): void;
 }
 
 /**
@@ -38,15 +37,15 @@ export class ClientAppend extends BatchAppend {
   readonly result: AppendResult;
   readonly #owner: AppendOwner;
   readonly #asked: AppendPartition;
-  readonly #span: Span | undefined;
   #ids: ComparedIds | undefined;
+  /** When the validation began (monotonic); Infinity until then. */
+  validateMs = Infinity;
 
   constructor(core: BrokerCore, owner: AppendOwner, asked: AppendPartition) {
     super(core);
     this.result = newAppendResult(asked);
     this.#owner = owner;
     this.#asked = asked;
-    this.#span = owner.spanOf(asked);
   }
 
   begin(nowMs: number): void {
@@ -58,9 +57,7 @@ export class ClientAppend extends BatchAppend {
   }
 
   #enterLater(opening: Promise<void>): void {
-    const span = this.#span?.child("queue");
     void opening.then(() => {
-      span?.end();
       if (!this.isOver) this.#enter(this.core.clock.nowMs());
     });
   }
@@ -92,14 +89,13 @@ export class ClientAppend extends BatchAppend {
     const rejection = leaderRejection(hosted, this.#asked) ?? fullDiskRejection(core, hosted, request);
     if (rejection) return this.reject(rejection);
     const { codec, compressionLevel: level, schemaRules } = hosted.settings;
-    const span = this.#span?.child("validate", { isMinor: true });
+    this.validateMs = core.clock.monotonicMs();
     const work = { bytes: this.#asked.records, rules: rulesOf(hosted, request, nowMs), codec, level };
     const prepared =
       schemaRules && !request.internal ? core.schemas.prepare(hosted, work, schemaRules) : prepareForAppend(work);
     if (hosted.settings.deduplicationMs > 0 && !request.internal)
-      return this.#verifyLater(hosted, this.#readIds(hosted, prepared), span);
-    if (prepared instanceof Promise) return this.#verifyLater(hosted, prepared, span);
-    span?.end();
+      return this.#verifyLater(hosted, this.#readIds(hosted, prepared));
+    if (prepared instanceof Promise) return this.#verifyLater(hosted, prepared);
     this.#verify(hosted, prepared, nowMs);
   }
 
@@ -120,9 +116,8 @@ export class ClientAppend extends BatchAppend {
   }
 
   /** Large batches, and batches that need a schema, are validated in a worker thread. The partition's later appends wait meanwhile. */
-  #verifyLater(hosted: HostedPartition, preparing: Promise<PreparedBatch>, span: Span | undefined): void {
+  #verifyLater(hosted: HostedPartition, preparing: Promise<PreparedBatch>): void {
     const proceed = (prepared: PreparedBatch): void => {
-      span?.end();
       hosted.appendQueue.release(() => {
         const rejection = leaderRejection(hosted, this.#asked);
         if (rejection) this.reject(rejection);
@@ -153,7 +148,7 @@ export class ClientAppend extends BatchAppend {
       nowMs,
       internal: request.internal,
       metadataOffset: request.metadataOffset,
-      span: this.#span,
+      traceparent: this.#owner.traceparentOf(this.#asked),
       sampled: sampled?.records,
     };
     // Only a coordinator's appends have an owner epoch.
@@ -190,7 +185,7 @@ export class ClientAppend extends BatchAppend {
     if (hosted) result.logStartOffset = hosted.logStartOffset;
     if (error === KafkaError.NONE) result.logAppendTimeMs = this.logAppendTimeMs;
     else this.#describeFailure(hosted, rejection);
-    this.#owner.onResult(error);
+    this.#owner.onResult(this);
   }
 
   #describeFailure(hosted: HostedPartition | undefined, rejection: Rejection | undefined): void {

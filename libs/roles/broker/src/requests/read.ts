@@ -5,7 +5,10 @@
 // truncated or moved. Only a move, which keeps the records, lets reads continue.
 import { KafkaError, type KafkaErrorCode, offAbort, onAbort } from "@moldau/base";
 import {
+  microseconds,
+  newPhases,
   newReadResult,
+  type Phases,
   type LocalReadResult,
   type ReadPartition,
   type ReadReply,
@@ -17,7 +20,7 @@ import { isActive } from "@moldau/metadata";
 import { divergence, type ReaderKind } from "@moldau/partition";
 import type { CallContext } from "@moldau/rpc";
 import { StorageError } from "@moldau/segment-store";
-import { startChildSpan } from "@moldau/telemetry";
+import { pausedMs } from "@moldau/telemetry";
 import { readWithoutSeals } from "../mirroring/read-without-seals";
 import { leaderHint } from "./leader-hint";
 import { type BrokerCore, sharesKernel } from "../broker-core";
@@ -58,6 +61,8 @@ interface ReadPass {
   totalBytes: number[];
   /** Downloads from remote storage. The read may wait for them, but only while it has too few other records. */
   loading: Promise<void>[];
+  /** The age of the oldest of them. */
+  downloadAgeMs: number;
   call: Pick<CallContext, "lend" | "acceptsFileRanges">;
   /** When the pass began (monotonic). */
   startedMs: number;
@@ -70,13 +75,15 @@ interface ReadPass {
  */
 export function createRead(core: BrokerCore): (request: ReadRequest, call: CallContext) => Promise<ReadReply> {
   return async (request, call) => {
+    const arrivedMs = core.clock.monotonicMs();
     // A follower fetches again soon, and its other partitions must not wait for one that is being opened.
     const waiting = request.replicaId >= 0 ? undefined : core.partitions.whenReady(request.partitions);
     if (waiting) await waiting;
-    const span = startChildSpan(core.tracing, "broker read", call.traceparent);
     // Without an `await`, no append can come between a read that finds nothing and its wait.
     const first = readAll(core, request, call);
     let pass = first instanceof Promise ? await first : first;
+    const phases = newPhases();
+    phases.queueUs = microseconds(pass.startedMs - arrivedMs);
     const canWait = pass.hosted.length + pass.withheld.length > 0;
     // As in Kafka, a reader that does not wait for new records still waits for a download.
     const lacksDownload = pass.loading.length > 0 && pass.sizeBytes === 0 && request.maxWaitMs >= 0 && !pass.urgent;
@@ -84,24 +91,26 @@ export function createRead(core: BrokerCore): (request: ReadRequest, call: CallC
     const lacksBytes = request.maxWaitMs > 0 && missingBytes > 0 && !pass.urgent && canWait;
     const mustWait = lacksDownload || lacksBytes;
     if (mustWait && !call.signal?.aborted) {
-      const wait = span?.child("wait for data");
+      const waitMs = noteRead(core, pass, phases);
       await untilReadable(core, request, pass, call);
-      wait?.end();
       // The caller has gone, and the position that a follower reported may be outdated.
-      if (call.signal?.aborted) {
-        span?.end();
-        return { partitions: pass.results };
-      }
+      if (call.signal?.aborted) return { partitions: pass.results };
       pass = await readAll(core, request, call);
+      phases[lacksDownload ? "downloadUs" : "idleUs"] = microseconds(pass.startedMs - waitMs);
     }
     if (request.isForCache !== true) updateMetrics(core, request, pass);
-    if (span !== undefined) {
-      span.setAttribute("partitions", request.partitions.length);
-      span.setAttribute("moldau.node.id", core.nodeId);
-      span.end();
-    }
-    return { partitions: pass.results, streamVersion: request.replicaId >= 0 ? core.streamVersion : undefined };
+    if (request.replicaId >= 0) return { partitions: pass.results, streamVersion: core.streamVersion };
+    phases.totalUs = microseconds(noteRead(core, pass, phases) - arrivedMs);
+    if (pass.sizeBytes === 0) phases.downloadAgeUs = microseconds(pass.downloadAgeMs);
+    return { partitions: pass.results, phases };
   };
+}
+
+/** Adds a pass that has just ended to the time of the disk, unless the process stood still. Returns the time. */
+function noteRead({ clock, tracing }: BrokerCore, { startedMs }: ReadPass, phases: Phases): number {
+  const nowMs = clock.monotonicMs();
+  phases.diskUs += microseconds(nowMs - startedMs - pausedMs(tracing.lastPause(nowMs), startedMs, nowMs));
+  return nowMs;
 }
 
 /** Returns how far this reader may read, and which growth of the log wakes it. */
@@ -163,6 +172,7 @@ function readAll(core: BrokerCore, request: ReadRequest, call: ReadPass["call"])
     changes: [],
     totalBytes: [],
     loading: [],
+    downloadAgeMs: 0,
     call,
     startedMs: core.clock.monotonicMs(),
   };
@@ -349,7 +359,7 @@ function noteFollower(one: PartitionRead): StepResult {
   if (refused !== KafkaError.NONE) return reject(one, refused);
   if (!eligible || isFirstFetch) core.absent.note(hosted, replicaId);
   hosted.traced?.onFollowerFetch(replicaId, fetchOffset);
-  hosted.settle();
+  hosted.settle(replicaId);
   hosted.noteLogStarts();
   setBounds(one);
   // A follower's high watermark goes no farther than its log.
@@ -405,7 +415,10 @@ async function readRecords(one: PartitionRead, upToOffset: number): Promise<Loca
     const { read, skipped, loading } = await (request.omitsSeals
       ? readWithoutSeals(hosted, wanted, isCommitted, result)
       : readLog(hosted, wanted, isCommitted));
-    if (loading) pass.loading.push(loading);
+    if (loading) {
+      pass.loading.push(loading);
+      pass.downloadAgeMs = Math.max(pass.downloadAgeMs, hosted.remote?.downloadAgeMs(fetchOffset) ?? 0);
+    }
     // The log was truncated, or the leader epoch changed, during the read: the offsets and the bytes may not match (KAFKA-18723).
     const isChanging = hosted.isBusy && !hosted.isMoving;
     if (hosted.generation !== generation || replica.leaderEpoch !== leaderEpoch || isChanging) {

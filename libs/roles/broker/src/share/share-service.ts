@@ -1,6 +1,8 @@
 import {
   type DescribeSharePartitionsReply,
   type DescribeSharePartitionsRequest,
+  microseconds,
+  newPhases,
   newShareResult,
   type ShareJobsReply,
   type ShareJobsRequest,
@@ -53,6 +55,8 @@ export class ShareService {
    */
   async share(request: ShareRequest, call: CallContext): Promise<ShareReply> {
     const { groupId, holder, end } = request;
+    const { clock } = this.core;
+    const arrivedMs = clock.monotonicMs();
     const opening = this.core.partitions.whenReady(request.partitions);
     if (opening) await opening;
     const partitions = this.#partitions;
@@ -81,7 +85,9 @@ export class ShareService {
       const loss = end === ShareSessionEnd.SHARE_SESSION_END_LOST ? lost : "closed";
       for (const led of partitions.ofGroup(groupId)) led.release((each) => each === holder, loss);
     }
+    const fetchMs = clock.monotonicMs();
     await fetch.run(this.#fetches++);
+    const fetchedMs = clock.monotonicMs();
     opened.forEach((led, i) => {
       if (!(led instanceof LedSharePartition)) return;
       const { reclaims, reclaimed, kept } = request.partitions[i]!;
@@ -103,7 +109,9 @@ export class ShareService {
       if (led.hosted.sampled) addSampled(results[i]!, led.hosted.sampled);
       if (!led.hosted.isRemoved) this.#count(led.hosted.topic, request.partitions[i]!, results[i]!);
     });
-    return { partitions: results, hasExtensions: true };
+    const phases = newPhases(clock.monotonicMs() - arrivedMs);
+    phases.idleUs = microseconds(fetchedMs - fetchMs);
+    return { partitions: results, hasExtensions: true, phases };
   }
 
   #count(topic: string, { acquires, acknowledgements }: SharePartitionRequest, result: ShareResult): void {

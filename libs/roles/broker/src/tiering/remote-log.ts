@@ -66,7 +66,7 @@ export class RemoteLog {
   readonly #writer: ManifestWriter;
   readonly #segments: RemoteSegments;
   readonly #repairs: ReadRepairs;
-  readonly #loads = new Map<number, Promise<void>>();
+  readonly #loads = new Map<number, { load: Promise<void>; startMs: number }>();
   /** Where recent reads ended. A read that begins there is sequential, and triggers prefetching. */
   readonly #readEnds = new Set<number>();
   #failure: Failure | undefined;
@@ -154,6 +154,12 @@ export class RemoteLog {
     };
   }
 
+  /** How long the download for a read at this offset has been running; 0 if there is none. */
+  downloadAgeMs(offset: number): number {
+    const running = this.#loads.get(offset);
+    return running === undefined ? 0 : this.#shared.context.clock.monotonicMs() - running.startMs;
+  }
+
   /**
    * The first record with at least this timestamp in the remote segments that begin below `endOffset`.
    * @throws StorageError if the store fails
@@ -222,7 +228,7 @@ export class RemoteLog {
     const failure = this.#failureWithin(DAMAGE_KEPT_MS);
     if (failure?.isDamage && failure.offset === offset) throw this.#error(KafkaError.CORRUPT_MESSAGE, failure.message);
     const running = this.#loads.get(offset);
-    if (running) return running;
+    if (running) return running.load;
     if (this.#loads.size >= OFFSETS_MAX) return sleep(RETRY_MS, { ref: false });
     const load = this.#reporting(offset, async () => {
       const manifest = await this.#writer.read();
@@ -232,7 +238,7 @@ export class RemoteLog {
         (error as StorageError).code === KafkaError.CORRUPT_MESSAGE ? undefined : sleep(RETRY_MS, { ref: false }),
       )
       .finally(() => this.#loads.delete(offset));
-    this.#loads.set(offset, load);
+    this.#loads.set(offset, { load, startMs: this.#shared.context.clock.monotonicMs() });
     return load;
   }
 

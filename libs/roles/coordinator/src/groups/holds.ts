@@ -18,6 +18,7 @@ import {
 } from "@moldau/metadata";
 import { NODE_PRINCIPAL } from "@moldau/security";
 import type { Refusal } from "../shards/owned-shard";
+import type { RequestTiming } from "../shards/request-timing";
 import type { GroupShards } from "./group-kind";
 import type { GroupRejection } from "../limits/new-groups";
 
@@ -54,16 +55,18 @@ export function withHolds(
   call: KafkaCall,
   image: () => MetadataImage,
   overLimit: GroupRejection,
+  timing: RequestTiming,
 ): GroupShards {
+  const view = shards.timedBy(timing);
   const ask: GroupShards["ask"] = (groupId, name, asked, signal) => {
     const use = USES[name]?.(asked);
     const hold =
       (name === "join" || name === "streamsHeartbeat" ? restoreHold(image(), groupId) : undefined) ??
       (use && mirrorHold(image(), call, { groupId, use })) ??
       overLimit(groupId, name, asked);
-    return hold ? Promise.resolve(hold) : shards.ask(groupId, name, asked, signal);
+    return hold ? Promise.resolve(hold) : shards.ask.call(view, groupId, name, asked, signal);
   };
-  return Object.create(shards, { ask: { value: ask } }) as GroupShards;
+  return Object.assign(view, { ask });
 }
 
 /**

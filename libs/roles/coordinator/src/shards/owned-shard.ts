@@ -11,11 +11,12 @@ import {
   type ShardMachine,
   type ShardPhase,
 } from "@moldau/shards";
-import { type Logger, rateLimited, type Span } from "@moldau/telemetry";
+import { type Logger, rateLimited } from "@moldau/telemetry";
 import type { Timeline } from "@moldau/timeline";
 import { LoadWait } from "./load-wait";
 import type { ReadBounds, ShardEntries } from "./log-batches";
 import { ReadAhead } from "./read-ahead";
+import type { RequestTiming, ShardWaits, TimedAppend } from "./request-timing";
 import type { AppendOutcome, ShardIdentity, ShardLog } from "./shard-log";
 
 type RequestOf<C extends ShardCalls<C>> = { [K in keyof C]: { readonly call: K } & C[K]["ask"] }[keyof C];
@@ -95,14 +96,9 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
   private lastCall = 0;
   private machine: StatefulMachine<C, Entry, Event, State> | undefined;
   private loadStartedAtMs = 0;
-  private openedAtMs = 0;
-  private appendStartedAtMs = 0;
-  /** True while the responses that an append has committed are being sent. */
-  private isCommitting = false;
-  /** The sampled calls that are waiting for a response. */
-  private readonly sampled = new Map<CallId, Span>();
-  /** The append in progress, if it is recorded: below the newest sampled call, which as a rule caused it. */
-  private appending: { readonly call: CallId; readonly span: Span } | undefined;
+  private openedAtMs = Infinity;
+  private lastAppend: TimedAppend | undefined;
+  private previousAppend: TimedAppend | undefined;
   private progressAtMs = 0;
   private loadedEntries = 0;
 
@@ -159,13 +155,19 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   private beginLoad(): void {
     this.loadStartedAtMs = this.context.monotonicMs();
+    this.openedAtMs = Infinity;
     this.loadWait.begin();
   }
 
   /** Resolves when the response is committed. Rejects only if `signal` is aborted. */
-  ask<K extends keyof C>(call: K, ask: C[K]["ask"], signal?: AbortSignal, span?: Span): Promise<Answer<C[K]["reply"]>> {
-    const askedAtMs = span === undefined ? 0 : this.context.monotonicMs();
-    const submit = () => this.submit(call, ask, askedAtMs, signal, span);
+  ask<K extends keyof C>(
+    call: K,
+    ask: C[K]["ask"],
+    signal?: AbortSignal,
+    timing?: RequestTiming,
+  ): Promise<Answer<C[K]["reply"]>> {
+    const askedAtMs = timing === undefined ? 0 : this.context.monotonicMs();
+    const submit = () => this.submit(call, ask, askedAtMs, signal, timing);
     return this.loadWait.over?.then(submit) ?? submit();
   }
 
@@ -174,40 +176,35 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     ask: C[K]["ask"],
     askedAtMs: number,
     signal?: AbortSignal,
-    span?: Span,
+    timing?: RequestTiming,
   ): Promise<Answer<C[K]["reply"]>> {
     if (signal?.aborted === true) return Promise.reject(signal.reason as Error);
     return new Promise((resolve, reject) => {
       const id = ++this.lastCall;
       const giveUp = (): void => {
         this.calls.delete(id);
-        this.sampled.delete(id);
         this.shard.abandon(id);
         reject(signal?.reason as Error);
       };
       signal?.addEventListener("abort", giveUp);
       this.calls.set(id, (answer) => {
         signal?.removeEventListener("abort", giveUp);
-        if (span !== undefined) this.recordParts(id, span, String(call), askedAtMs);
+        timing?.add(this.waitsOf(call, askedAtMs));
         resolve(answer as Answer<C[K]["reply"]>);
       });
-      if (span !== undefined) this.sampled.set(id, span);
       this.run(() => this.shard.submit(id, { call, ...ask } as RequestOf<C>, this.context.nowMs()));
     });
   }
 
-  /** Records, as children of `span`, what a completed call waited for. */
-  private recordParts(id: CallId, span: Span, call: string, askedAtMs: number): void {
-    this.sampled.delete(id);
-    const record = (name: string, startMs: number, endMs: number): void => {
-      if (endMs > startMs) span.child(name, { startMs, isMinor: true }).end(undefined, endMs);
+  private waitsOf(call: keyof C, askedMs: number): ShardWaits {
+    return {
+      askedMs,
+      openedMs: this.openedAtMs,
+      nowMs: this.context.monotonicMs(),
+      append: this.lastAppend,
+      previousAppend: this.previousAppend,
+      awaitsMembers: call === "join" || call === "sync",
     };
-    const nowMs = this.context.monotonicMs();
-    const readyAtMs = Math.max(askedAtMs, this.openedAtMs);
-    const appendAtMs = this.isCommitting ? Math.max(readyAtMs, this.appendStartedAtMs) : nowMs;
-    record("replay", askedAtMs, readyAtMs);
-    record(call === "join" || call === "sync" ? "rebalance wait" : "queue", readyAtMs, appendAtMs);
-    if (this.appending?.call !== id) record("append", appendAtMs, nowMs);
   }
 
   tick(nowMs: number): void {
@@ -303,19 +300,15 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
 
   private async append(entries: readonly Entry[]): Promise<void> {
     const { log, nowMs } = this.context;
-    this.appendStartedAtMs = this.context.monotonicMs();
-    const call = [...this.sampled.keys()].at(-1);
-    const appending = call === undefined ? undefined : { call, span: this.sampled.get(call)!.child("append") };
-    this.appending = appending;
-    const outcome = await this.write(entries, appending?.span.traceparent);
-    appending?.span.end(outcome.is === "committed" ? undefined : outcome.is);
+    const timed = { startMs: this.context.monotonicMs(), endMs: Infinity, leaderId: undefined, phases: undefined };
+    this.previousAppend = this.lastAppend;
+    this.lastAppend = timed;
+    const outcome = await this.write(entries, timed);
+    timed.endMs = this.context.monotonicMs();
     if (this.mustStop(outcome.is === "lost")) return;
     switch (outcome.is) {
       case "committed":
-        this.isCommitting = true;
-        this.run(() => this.shard.onAppended());
-        this.isCommitting = false;
-        return;
+        return this.run(() => this.shard.onAppended());
       case "refused": {
         log.warn(
           { ...this.name(), entries: entries.length },
@@ -336,7 +329,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
     }
   }
 
-  private async write(entries: readonly Entry[], traceparent: string | undefined): Promise<AppendOutcome> {
+  private async write(entries: readonly Entry[], timed: TimedAppend): Promise<AppendOutcome> {
     let bytes = 0;
     for (const entry of entries) bytes += this.kind.sizeOf(entry);
     if (bytes > LARGE_BATCH_BYTES) await new Promise((resolve) => setImmediate(resolve));
@@ -347,7 +340,7 @@ export class OwnedShard<C extends ShardCalls<C>, Entry, Event, State> {
       if (!(error instanceof ProtocolError)) throw error;
       return { is: "refused", why: error.message, permanentError: KafkaError.UNKNOWN_SERVER_ERROR };
     }
-    return this.shardLog.append(batch, traceparent);
+    return this.shardLog.append(batch, timed);
   }
 
   /**

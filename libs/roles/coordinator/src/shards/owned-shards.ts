@@ -4,10 +4,11 @@ import { KafkaError, type NodeId, shardOf, type Uuid } from "@moldau/base";
 import type { MetadataDelta, MetadataImage, ShardMove, ShardOwner } from "@moldau/metadata";
 import type { PeersOf } from "@moldau/rpc";
 import type { ShardCalls } from "@moldau/shards";
-import type { Logger, Span } from "@moldau/telemetry";
+import type { Logger } from "@moldau/telemetry";
 import { Alarm } from "./alarm";
 import { ImageWatch } from "../image-watch";
 import { type Answer, OwnedShard, type ShardKind } from "./owned-shard";
+import type { RequestTiming } from "./request-timing";
 import { type ShardIdentity, ShardLog } from "./shard-log";
 
 export interface OwnedShardsContext<Event> {
@@ -59,7 +60,7 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
   private readonly alarm: Alarm;
   private topicId: Uuid | undefined;
   private stopped = false;
-  private readonly span: Span | undefined = undefined;
+  private readonly timing: RequestTiming | undefined = undefined;
 
   constructor(
     private readonly kind: ShardKind<C, Entry, Event, State>,
@@ -142,9 +143,9 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     this.takeExpected(partition)?.shard.close();
   }
 
-  /** Returns a view of these shards for one sampled request: what its calls wait for is recorded below `span`. */
-  tracedBelow(span: Span): this {
-    return Object.create(this, { span: { value: span } }) as this;
+  /** Returns a view of these shards for one request: what its calls wait for is added to `timing`. */
+  timedBy(timing: RequestTiming): this {
+    return Object.assign(Object.create(this) as this, { timing });
   }
 
   /** Calls the shard of a group or transactional id. */
@@ -169,12 +170,14 @@ export class OwnedShards<C extends ShardCalls<C>, Entry, Event, State> {
     const owned = this.shards.get(partition);
     return owned === undefined
       ? { refused: KafkaError.NOT_COORDINATOR }
-      : owned.shard.ask(call, ask, signal, this.span);
+      : owned.shard.ask(call, ask, signal, this.timing);
   }
 
   /** Calls all shards of this node; other work can run in between. */
   askAll<K extends keyof C>(call: K, ask: C[K]["ask"], signal?: AbortSignal): Promise<Answer<C[K]["reply"]>[]> {
-    return mapInTurns(this.context, [...this.shards.values()], ({ shard }) => shard.ask(call, ask, signal));
+    return mapInTurns(this.context, [...this.shards.values()], ({ shard }) =>
+      shard.ask(call, ask, signal, this.timing),
+    );
   }
 
   stop(): void {

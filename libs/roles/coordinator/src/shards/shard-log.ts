@@ -2,6 +2,7 @@ import { backoffMs, KafkaError, type KafkaErrorCode, kafkaErrorName, type NodeId
 import type { MetadataImage } from "@moldau/metadata";
 import { type CallContext, type PeersOf, PeerUnavailable } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
+import type { TimedAppend } from "./request-timing";
 import type { ImageWatch } from "../image-watch";
 
 /** A shard and its owner. */
@@ -192,15 +193,15 @@ export class ShardLog {
 
   /**
    * Appends one batch with acks=all. Retries within `appendTimeoutMs`, but only if the last attempt certainly wrote nothing or the
-   * leader has changed. The broker records its part below `traceparent`.
+   * leader has changed. `timed` gets the leader and its phases.
    */
-  async append(records: Uint8Array, traceparent = ""): Promise<AppendOutcome> {
+  async append(records: Uint8Array, timed?: TimedAppend): Promise<AppendOutcome> {
     const { monotonicMs, appendTimeoutMs } = this.context;
     const endMs = monotonicMs() + appendTimeoutMs;
     let leaderChanged = false;
     for (let attempt = 0; !this.signal.aborted; attempt++) {
       const askedEpoch = this.leader()?.epoch;
-      const tried = await this.tryAppend(attempt === 0 ? records : withoutOffset(records), traceparent);
+      const tried = await this.tryAppend(attempt === 0 ? records : withoutOffset(records), timed);
       if (tried.is !== "refused") return tried;
       leaderChanged ||= tried.leaderChanged === true;
       if (tried.permanentError !== undefined || monotonicMs() >= endMs)
@@ -216,11 +217,12 @@ export class ShardLog {
     return this.context.watch.sleep(backoffMs(BACKOFF, attempt, Math.random()), this.signal);
   }
 
-  private async tryAppend(records: Uint8Array, traceparent: string): Promise<AppendOutcome> {
+  private async tryAppend(records: Uint8Array, timed: TimedAppend | undefined): Promise<AppendOutcome> {
     const leader = this.leader();
     if (leader === undefined) return { is: "refused", why: "the partition has no leader" };
     const { topicId, partition, ownerEpoch } = this.shard;
     const { peers, appendTimeoutMs } = this.context;
+    if (timed !== undefined) timed.leaderId = leader.nodeId;
     try {
       const reply = await peers.broker(leader.nodeId).append(
         {
@@ -234,8 +236,9 @@ export class ShardLog {
           internal: true,
           metadataOffset: this.context.image().offset,
         },
-        this.call(appendTimeoutMs + 1_000, traceparent),
+        this.call(appendTimeoutMs + 1_000),
       );
+      if (timed !== undefined) timed.phases = reply.phases;
       const result = reply.partitions[0];
       if (result === undefined) return { is: "unknown", why: "the response does not include the partition" };
       if (result.errorCode === KafkaError.NONE) this.lastBatchOffset = result.baseOffset;
@@ -252,8 +255,8 @@ export class ShardLog {
     return { nodeId: image.leader, epoch: image.leaderEpoch };
   }
 
-  private call(deadlineMs: number, traceparent = ""): CallContext {
-    return { traceparent, deadlineMs, callerNodeId: this.shard.ownerId };
+  private call(deadlineMs: number): CallContext {
+    return { traceparent: "", deadlineMs, callerNodeId: this.shard.ownerId };
   }
 }
 

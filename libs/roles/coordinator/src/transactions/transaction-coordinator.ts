@@ -10,6 +10,7 @@ import { AwaitedCommits } from "./awaited-commits";
 import { logTransactionEvent } from "./log-transaction-event";
 import { MarkerSender } from "./marker-sender";
 import type { Answer, Refusal } from "../shards/owned-shard";
+import type { RequestTiming } from "../shards/request-timing";
 import { OwnedShards } from "../shards/owned-shards";
 import type { ShardIdentity } from "../shards/shard-log";
 import { transactionKind, type TransactionShards } from "./transaction-kind";
@@ -62,6 +63,11 @@ export class TransactionCoordinator {
   onImage(delta: MetadataDelta, image: MetadataImage): void {
     this.shards.onImage(delta, image);
     this.watch.changed();
+  }
+
+  /** Returns a view for one request, as `OwnedShards.timedBy` does. */
+  timedBy(timing: RequestTiming): this {
+    return Object.assign(Object.create(this) as this, { shards: this.shards.timedBy(timing) });
   }
 
   /** Makes a call that may need a new producer id. Few do, so an id is taken only if the shard asks for it. */

@@ -43,7 +43,6 @@ type PartitionResponse = ReturnType<typeof partitionResponse>;
 interface Item extends PartitionAppend {
   /** Undefined if the topic does not exist. */
   readonly topic: string | undefined;
-  readonly recordCount: number;
 }
 
 export function produce(call: Call, gateway: Gateway): Promise<ResponseFrame> {
@@ -156,7 +155,7 @@ class ProduceCall implements Delivery<ResponseFrame> {
   onDelivered(failed: PartitionAppend | undefined): Promise<ResponseFrame> | ResponseFrame {
     const { call, gateway, items } = this;
     countProduced(call, gateway, items);
-    if (failed !== undefined) noteFailure(call, failed.result!.errorCode);
+    if (failed !== undefined) noteFailure(call, failed.result!.errorCode, (failed as Item).topic, failed.leaderId);
     if (this.#request.acks === 0) return endWithoutResponse(call, gateway, items, failed);
     if (items.length > TURN_PARTS) return this.#respondInTurns(failed);
     const partitions: PartitionResponse[] = [];

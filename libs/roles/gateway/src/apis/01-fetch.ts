@@ -92,6 +92,7 @@ function fetchWanted(
     call.requester.tenant,
   );
   if ("error" in session) return emptyAnswer(call, gateway.quotas.countFetch(call, 0), session.error, 0);
+  call.fetchSession = session;
   gateway.deliveries.groups.noteFetch(call, session);
   const replicaId = call.version < replicaStateVersion ? request.replicaId : request.replicaState.replicaId;
   const consumer = consumerOf(call, gateway, { replicaId, rackId: request.rackId, usesTopicIds: byId });
@@ -111,7 +112,7 @@ function respond(
   countFetched(call, gateway, reads);
   const response = new FetchResponseBuilder(call, gateway, session, request);
   if (reads.length > TURN_PARTS) return respondInTurns(response, gateway, reads, recordBytes);
-  for (const { wanted, result } of reads) response.add(wanted, result!);
+  for (const read of reads) response.add(read);
   return response.build(recordBytes);
 }
 
@@ -122,9 +123,9 @@ async function respondInTurns(
   recordBytes: number,
 ): Promise<ResponseFrame> {
   const turn = new LoopTurn(clock);
-  for (const { wanted, result } of reads) {
+  for (const read of reads) {
     if (turn.isOver()) await turn.next();
-    response.add(wanted, result!);
+    response.add(read);
   }
   return response.build(recordBytes);
 }
@@ -217,9 +218,11 @@ class FetchResponseBuilder {
     private readonly request: FetchRequest,
   ) {}
 
-  add(wanted: WantedPartition, result: LocalReadResult): void {
+  add(read: PartitionRead): void {
+    const { wanted } = read;
+    const result = read.result!;
+    noteFailure(this.call, result.errorCode, wanted.topicName, read.nodeId);
     const { version } = this.call;
-    noteFailure(this.call, result.errorCode);
     if (!this.session.include(wanted, result, bytesOf(result))) return;
     const hint = version >= leaderHintVersion && namesNewLeader(result);
     if (hint) (this.#hinted ??= []).push(result.currentLeaderId);

@@ -12,6 +12,7 @@ import { sleep } from "@moldau/timers";
 import type { Gateway } from "../gateway";
 import { type Call, decode, encodeResponse, type ResponseFrame } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
+import { Hop } from "../requests/hop";
 import { noteFailure } from "../requests/request-trace";
 import { ensureDeadLetterTopic } from "../share/dead-letter-topic";
 import {
@@ -146,7 +147,10 @@ async function acquire(
     const needsBroker = session.holdsRecords(clock.monotonicMs()) || items.some(({ isAcknowledged }) => isAcknowledged);
     if (needsBroker) await askBroker(call, gateway, target, NO_RECORDS);
     const isClosedNext = call.channel.isLeaving === true && !session.holdsRecords(clock.monotonicMs());
-    if (!isClosedNext) await sleep(Math.min(IDLE_WAIT_MS, leftMs()));
+    if (isClosedNext) return;
+    const hop = new Hop(call, clock, "timer", gateway.context.nodeId);
+    await sleep(Math.min(IDLE_WAIT_MS, leftMs()));
+    hop.end();
     return;
   }
   const limits = {

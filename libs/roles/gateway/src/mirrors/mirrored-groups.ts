@@ -16,6 +16,7 @@ import type { Gateway } from "../gateway";
 import { keepsAddresses } from "../handover/client-families";
 import { GROUP } from "../requests/authorization";
 import type { Call } from "../requests/call";
+import { Hop } from "../requests/hop";
 
 const JOIN_WAIT_MS = 5_000;
 /** kafkajs restarts its consumer after six failed attempts to join. */
@@ -106,9 +107,10 @@ function admitJoin(
 
 function admit(call: Call, gateway: Gateway, groupId: string, waitMs: number): Pending {
   call.requestedWaitMs = Math.max(call.requestedWaitMs, waitMs);
-  return withAgent(call, gateway, { groupId, operation: AclOperation.READ }, (groups) =>
-    groups.admit(groupId, { waitMs, signal: call.signal }),
-  );
+  return withAgent(call, gateway, { groupId, operation: AclOperation.READ }, (groups) => {
+    const hop = new Hop(call, gateway.clock, "mirror", gateway.context.nodeId);
+    return groups.admit(groupId, { waitMs, signal: call.signal }).finally(() => hop.end());
+  });
 }
 
 /** Does nothing for the agent's own requests, or for a client whose request the coordinator will reject. */

@@ -1,4 +1,5 @@
-import type { Clock, NodeId, Piece } from "@moldau/base";
+import type { NodeId, Piece } from "@moldau/base";
+import type { FetchContext } from "@moldau/fetch";
 import type { ExchangeMemory } from "@moldau/net";
 import {
   apis,
@@ -24,10 +25,11 @@ import type { TenantMapping, TenantUser } from "../tenants/tenant-user";
 import type { Fetcher } from "../traces/fetcher";
 import type { TopicWriter } from "../traces/inspection-budget";
 import { type Channel, CloseConnection } from "./channel";
+import type { Hops } from "./hop";
 import { remedy } from "./request-budgets";
 
 /** One request of a client, from the decoded header until its response is queued. */
-export interface Call {
+export interface Call extends Hops {
   readonly apiKey: number;
   /** The version, the body and the requester are replaced for a tenant's user; see `TenantCall`. */
   version: number;
@@ -60,15 +62,16 @@ export interface Call {
   /** The request's spans in other traces. They end with its own. */
   otherSpans: readonly Span[] | undefined;
   /** The first error in the response. A failed request is traced even if it was not sampled. */
-  failure: string | undefined;
+  failure: Failure | undefined;
+  /** The body as it was first decoded, and the session of a Fetch request, from which a trace takes its topics and group. */
+  decoded?: unknown;
+  fetchSession: Pick<FetchContext, "partitions"> | undefined;
+  /** Earlier than `startedMs` if the request has waited for a quota or a blocked event loop (monotonic ms). */
+  readonly arrivedMs: number;
   /** When the gateway began to handle the request (monotonic ms). */
   readonly startedMs: number;
   /** When the request began to wait because its connection was muted (monotonic ms); 0 if it did not wait. */
   readonly heldSinceMs: number;
-  /** Whether the "route" span was recorded, which covers the work before the first call to another role. */
-  isRouted: boolean;
-  /** The calls to other roles of a request that is not sampled, in case it turns out to be slow or fails. */
-  hops: HopMark[] | undefined;
   /** The wait that the client requested, which does not count towards the slow-request threshold. Unit: ms. */
   requestedWaitMs: number;
   /** The error codes of the response, set when it is encoded or relayed. */
@@ -85,34 +88,21 @@ export interface Call {
   laterWorkMs: number;
 }
 
-/**
- * Records a call to another role (a hop) for a request that is not sampled. It is cheaper than a span, and becomes one only if
- * the request is slow or fails.
- */
-export class HopMark implements Hop {
-  readonly traceparent = "";
-  /** Undefined until the role has responded. */
-  endMs: number | undefined;
-  error: string | undefined;
-
-  constructor(
-    readonly name: string,
-    readonly nodeId: NodeId,
-    private readonly clock: Pick<Clock, "monotonicMs">,
-    readonly startMs = clock.monotonicMs(),
-  ) {}
-
-  end(error?: string): void {
-    this.endMs = this.clock.monotonicMs();
-    this.error = error;
-  }
+interface Failure {
+  /** Kafka's name of the error, or the class of the exception that closes the connection. */
+  readonly type: string;
+  readonly message?: string;
+  readonly errorCode?: number;
+  readonly topic?: string | undefined;
+  /** The leader of the partition with the error; -1 if there is none. */
+  readonly leaderId: NodeId;
 }
 
-/** What a call to another role needs of a span. */
-export type Hop = Pick<Span, "traceparent" | "end">;
-
 /** The part of a call that is needed to decode the request and encode the response. */
-export type Request = Pick<Call, "apiKey" | "version" | "correlationId" | "body" | "budget" | "mapping" | "errors">;
+export type Request = Pick<
+  Call,
+  "apiKey" | "version" | "correlationId" | "body" | "budget" | "mapping" | "errors" | "decoded"
+>;
 
 /** The program at the other end of a connection. */
 export interface ClientInformation {
@@ -159,6 +149,7 @@ export function decode<T>(call: Request, read: (reader: Reader, version: number)
   try {
     const request = read(new Reader(call.body, 0, call.budget), call.version);
     call.mapping?.mapRequest(request as object);
+    call.decoded ??= request;
     return request;
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
@@ -220,14 +211,13 @@ export function nodeEndpoints(nodeIds: Iterable<NodeId>, endpoints: AdvertisedEn
   return [...new Set(nodeIds)].flatMap((nodeId) => endpoints.of(nodeId) ?? []);
 }
 
-/** The context of a call to another role on behalf of a request, below its span or that of a part of it. */
+/** The context of a call to another role on behalf of a request. */
 export function callContext(
   call: Call,
   { context }: { readonly context: { readonly nodeId: NodeId } },
   deadlineMs = 0,
-  span: Hop | undefined = call.span,
   lingerMs = 0,
 ): CallContext {
-  const { signal } = call;
+  const { signal, span } = call;
   return { traceparent: span?.traceparent ?? "", deadlineMs, lingerMs, callerNodeId: context.nodeId, signal };
 }

@@ -19,7 +19,7 @@ import { countLoad } from "../pools/client-load";
 import { type TenantCall, tenantCallOf } from "../tenants/tenant-call";
 import type { RequestMetrics } from "./request-metrics";
 import { controllerApis } from "./controller-apis";
-import { endFailed, endWithResponse, recordLate } from "./request-trace";
+import { arrivalOf, openRequestSpan, recordAnswered, recordClosed } from "./request-trace";
 import { type ServedApi, servedApis } from "./served-apis";
 
 /** What a request needs from its connection. */
@@ -123,13 +123,10 @@ function openCall(
     const { client } = origin;
     client.share ??= shareOf(header.clientId, client.address ?? identity.requester.host);
   }
-  const { tracing } = gateway.context.telemetry;
-  const span = tracing.samples(parent)
-    ? tracing.open(`kafka.${metrics.nameOf(header.apiKey)}`, parent, {
-        kind: "server",
-        startMs: startedMs,
-        attributes: { "moldau.node.id": gateway.context.nodeId },
-      })
+  const heldSinceMs = origin.channel.heldSinceMs ?? 0;
+  const arrivedMs = arrivalOf(gateway, startedMs, heldSinceMs);
+  const span = gateway.context.telemetry.tracing.samples(parent)
+    ? openRequestSpan(gateway, metrics.nameOf(header.apiKey), parent, arrivedMs)
     : undefined;
   const call: Call = {
     apiKey: header.apiKey,
@@ -149,11 +146,14 @@ function openCall(
     span,
     namesTrace: parent !== "",
     startedMs,
-    heldSinceMs: origin.channel.heldSinceMs ?? 0,
+    arrivedMs,
+    heldSinceMs,
     otherSpans: undefined,
     failure: undefined,
-    isRouted: false,
-    hops: undefined,
+    decoded: undefined,
+    fetchSession: undefined,
+    lastHop: undefined,
+    lastEndedHop: undefined,
     requestedWaitMs: 0,
     errors: undefined,
     memory: origin.memory,
@@ -173,7 +173,7 @@ function finish(
   metrics: RequestMetrics,
   tenantCall: TenantCall | undefined,
 ): ResponseFrame {
-  const { quotas, context } = gateway;
+  const { quotas } = gateway;
   if (gateway.policy.kind !== "self") countLoad(call, response);
   gateway.audit?.record(call, response);
   if (tenantCall !== undefined) {
@@ -186,12 +186,10 @@ function finish(
     if (throttling === "exempt") quotas.countExemptWork(call);
     else if (throttling !== "own") response = quotas.countWork(call, response);
   }
-  const tookMs = gateway.clock.monotonicMs() - call.startedMs;
-  metrics.answered(call.apiKey, call.version, tookMs);
+  const answeredMs = gateway.clock.monotonicMs();
+  metrics.answered(call.apiKey, call.version, answeredMs - call.startedMs);
   metrics.countErrors(call.apiKey, call.errors);
-  if (call.span !== undefined) endWithResponse(call, call.span);
-  else if (call.failure !== undefined || tookMs - call.requestedWaitMs > context.telemetry.tracing.slowMs)
-    recordLate(call, context, metrics.nameOf(call.apiKey));
+  recordAnswered(call, gateway, metrics, response, answeredMs);
   return response;
 }
 
@@ -206,8 +204,7 @@ function fail(
   if (call !== undefined) {
     metrics.countErrors(call.apiKey, call.errors);
     if (error instanceof CloseConnection) metrics.closing(error.reason);
-    if (call.span !== undefined) endFailed(call, call.span, error);
-    else if (!origin.signal.aborted) recordLate(call, gateway.context, metrics.nameOf(call.apiKey), error);
+    recordClosed(call, gateway, metrics, error);
   }
   origin.onFailure?.(error);
   return Promise.reject(error as Error);

@@ -2,6 +2,7 @@ import { kafkaErrorName } from "@moldau/base";
 import { apis, type ErrorCounts } from "@moldau/protocol";
 import type { Cell, Metrics } from "@moldau/telemetry";
 import type { CloseReason } from "./channel";
+import { PhaseMetrics } from "./phase-metrics";
 
 /**
  * Counts requests by API, under the metric names that dashboards for Kafka use. Costs an addition and a histogram bucket per
@@ -12,7 +13,11 @@ export class RequestMetrics {
   private readonly errors = new Map<number, Cell>();
   private readonly times = new Map<number, { observe(value: number): void }>();
 
-  constructor(private readonly metrics: Metrics) {}
+  readonly phases: PhaseMetrics;
+
+  constructor(private readonly metrics: Metrics) {
+    this.phases = new PhaseMetrics(metrics, (apiKey) => this.nameOf(apiKey));
+  }
 
   /** Kafka's name of an API, or its key where it has none. */
   nameOf(apiKey: number): string {

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { compress } from "@moldau/compression";
-import type { AppendRequest } from "@moldau/contracts";
+import { type AppendRequest, newPhases, type Phases } from "@moldau/contracts";
 import { ApiKey, traceTag, writeMetadataRequest, writeProduceRequest, type Writer } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
 import { createTestTelemetry, startTracing } from "@moldau/telemetry";
@@ -9,15 +9,18 @@ import { appended, image, noMemory, startGateway, topicId } from "../testing/one
 const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
 const context = (spanId: string, flags = "01") => `00-${traceId}-${spanId.padStart(16, "0")}-${flags}`;
 
-/** A gateway whose brokers take `tookMs` and answer with `errorCode`. */
-function start({ sampled = true, tookMs = 0, errorCode = 0 } = {}) {
+/** A gateway whose brokers take `tookMs` and answer with `errorCode`. Without `phases`, they are of release 0.7. */
+function start({ sampled = true, tookMs = 0, errorCode = 0, phases = undefined as Partial<Phases> | undefined } = {}) {
   const { log, metrics } = createTestTelemetry();
   const tracing = startTracing({ service: "s", nodeId: 301, url: "", log, metrics, sampleRatio: 0, slowMs: 1_000 });
   if (sampled) tracing.watch(60_000);
   let nowMs = performance.now();
   const append = (_brokerId: number, request: AppendRequest) => {
     nowMs += tookMs;
-    return Promise.resolve(appended(request, 7, errorCode));
+    return Promise.resolve({
+      ...appended(request, 7, errorCode),
+      phases: phases && { ...newPhases(tookMs), ...phases },
+    });
   };
   const memory = { ...noMemory, lend: (giveBack: () => void) => giveBack() };
   const send = startGateway({ append }, undefined, memory, image(), { monotonicMs: () => nowMs, tracing });
@@ -95,11 +98,41 @@ it("records what was slow or failed although it was not sampled, and nothing els
   expect(request).toMatchObject({ name: "kafka.Produce", links: [] });
   expect(call).toMatchObject({ name: "broker call", parentSpanId: request!.spanId });
   expect([Math.round(call!.durationMs), call!.attributes["moldau.peer.node.id"]]).toEqual([1_100, 1]);
-  // The next one shows why.
-  await slow.produce("");
-  expect(slow.tracing.recent().map(({ name }) => name)).toContain("broker call");
+  expect(request!.attributes).toMatchObject({ "moldau.cause": "broker", "moldau.cause.node.id": 1 });
   const failed = start({ sampled: false, errorCode: KafkaError.NOT_ENOUGH_REPLICAS });
   for (let i = 0; i < 100; i++) await failed.produce("");
   expect(failed.requests()).toHaveLength(20);
   expect(failed.requests()[0]).toMatchObject({ error: "NOT_ENOUGH_REPLICAS" });
+  expect(failed.requests().at(-1)!.attributes).toMatchObject({
+    "moldau.cause": "error",
+    "moldau.cause.node.id": 1,
+    "moldau.similar_requests": 100,
+    "kafka.error_code": KafkaError.NOT_ENOUGH_REPLICAS,
+    "messaging.destination.name": "t",
+    "user.name": "User:ANONYMOUS",
+  });
+});
+
+it("builds the same trace from a reply's phases, whether the request was sampled or only slow", async () => {
+  const traceOf = async (sampled: boolean) => {
+    const phases = { validateUs: 10_000, diskUs: 90_000, replicationUs: 1_900_000, peerId: 3 };
+    const { produce, tracing } = start({ sampled, tookMs: 2_000, phases });
+    await produce("");
+    const spans = tracing.recent();
+    return spans.map(({ name, nodeId, durationMs, parentSpanId, attributes }) => {
+      const parent = spans.find(({ spanId }) => spanId === parentSpanId)?.name;
+      const blamed = attributes["moldau.peer.node.id"] ?? attributes["moldau.cause.node.id"];
+      return [parent, name, nodeId, Math.round(durationMs), blamed];
+    });
+  };
+  const expected = [
+    ["broker append", "validate", 1, 10, undefined],
+    ["broker append", "write", 1, 90, undefined],
+    ["broker append", "wait for follower", 1, 1_900, 3],
+    ["broker call", "broker append", 1, 2_000, undefined],
+    ["kafka.Produce", "broker call", 301, 2_000, 1],
+    [undefined, "kafka.Produce", 301, 2_000, 3],
+  ];
+  expect(await traceOf(false)).toEqual(expected);
+  expect(await traceOf(true)).toEqual(expected);
 });

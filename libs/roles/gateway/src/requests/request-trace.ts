@@ -1,127 +1,138 @@
 /**
- * The spans of a Kafka request. A sampled request has a span from its start. Any other request only notes the times of its
- * *hops*, the calls to other roles, so that spans can be created afterwards if it turns out to be slow or fails.
+ * Records Kafka requests. Each request notes its hops, with the phases in their replies. When it has ended, these give its times
+ * for the metrics and, if it is sampled, slow or has failed, its whole trace.
  */
-import { type Clock, type KafkaErrorCode, kafkaErrorName, type NodeId } from "@moldau/base";
-import type { RoleContext } from "@moldau/host";
-import { ApiKey } from "@moldau/protocol";
+import { KafkaError, type KafkaErrorCode, kafkaErrorName, NO_NODE, type NodeId } from "@moldau/base";
+import type { RequestCause } from "@moldau/console-api";
 import type { Span } from "@moldau/telemetry";
-import { type Call, type Hop, HopMark } from "./call";
+import type { Gateway } from "../gateway";
+import type { Call, ResponseFrame } from "./call";
+import { attributesOf, callerOf } from "./request-attributes";
+import type { RequestMetrics } from "./request-metrics";
+import { RequestSpans } from "./request-spans";
+import { type RequestEnd, RequestTimes } from "./request-times";
 
-const SLOW_WATCH_MS = 1_000;
-
-/** OpenTelemetry's name and type for what a client does with the request. */
-const operations: ReadonlyMap<number, readonly [name: string, type: string]> = new Map([
-  [ApiKey.Produce, ["send", "send"]],
-  [ApiKey.Fetch, ["poll", "receive"]],
-  [ApiKey.ShareFetch, ["poll", "receive"]],
-  [ApiKey.ShareAcknowledge, ["ack", "settle"]],
-  [ApiKey.OffsetCommit, ["commit", "settle"]],
-  [ApiKey.TxnOffsetCommit, ["commit", "settle"]],
-]);
-
-/** Attributes of a request's span. Source: OpenTelemetry's semantic conventions for messaging, and for Kafka. */
-function describe(call: Call, span: Span): void {
-  const { apiKey, version, clientId, heldSinceMs, startedMs } = call;
-  const operation = operations.get(apiKey);
-  span.setAttribute("messaging.system", "kafka");
-  span.setAttribute("kafka.api_version", version);
-  span.setAttribute("messaging.client.id", clientId ?? "");
-  // The name of the same attribute before OpenTelemetry changed it; dashboards may use it.
-  span.setAttribute("messaging.client_id", clientId ?? "");
-  const tenant = call.client.tenantTraffic?.name;
-  if (tenant !== undefined)
-    for (const each of [span, ...(call.otherSpans ?? [])]) each.setAttribute("moldau.tenant", tenant);
-  if (operation !== undefined) {
-    const [name, type] = operation;
-    span.setAttribute("messaging.operation.name", name);
-    span.setAttribute("messaging.operation.type", type);
-  }
-  if (heldSinceMs > 0) span.child("quota wait", { startMs: heldSinceMs }).end(undefined, startedMs);
-}
-
-/** Ends the spans of a request once the operating system has taken its response. */
-export function endWithResponse(call: Call, span: Span): void {
-  const { otherSpans, failure, memory } = call;
-  describe(call, span);
-  if (failure !== undefined) span.setAttribute("error.type", failure);
-  const answer = span.child("answer", { isMinor: true });
-  memory.lend(() => {
-    answer.end();
-    otherSpans?.forEach((other) => other.end(failure));
-    span.end(failure);
-  });
-}
-
-/** Ends the spans of a request that has failed and closes its connection. */
-export function endFailed(call: Call, span: Span, error: unknown): void {
-  describe(call, span);
-  span.setAttribute("error.type", error instanceof Error ? error.name : "error");
-  call.otherSpans?.forEach((other) => other.end(String(error)));
-  span.end(String(error));
-}
+/** The socket takes a smaller response at once, so that only a larger one can wait for its client. */
+const LARGE_RESPONSE_BYTES = 32 * 1_024;
+/** A request that is read so soon after a pause of the process has arrived during it. */
+const AFTER_PAUSE_MS = 20;
 
 /**
- * Records a request that was not sampled, but was slow or has failed, with its calls to other roles. What those roles did is no
- * longer known. After a slow request, some of the next requests are sampled, since they are probably slow for the same reason.
+ * The errors that fail a request of any API. Outside the APIs for records, most others are steps of a protocol, such as
+ * REBALANCE_IN_PROGRESS, or answer a question, such as whether a topic exists.
  */
-export function recordLate(
+const FAILURES: ReadonlySet<number> = new Set([
+  KafkaError.TOPIC_AUTHORIZATION_FAILED,
+  KafkaError.GROUP_AUTHORIZATION_FAILED,
+  KafkaError.CLUSTER_AUTHORIZATION_FAILED,
+  KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  KafkaError.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
+  KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
+  KafkaError.UNKNOWN_SERVER_ERROR,
+  KafkaError.REQUEST_TIMED_OUT,
+  KafkaError.KAFKA_STORAGE_ERROR,
+  KafkaError.POLICY_VIOLATION,
+  KafkaError.THROTTLING_QUOTA_EXCEEDED,
+  KafkaError.INVALID_REQUEST,
+  KafkaError.INVALID_CONFIG,
+  KafkaError.INVALID_REPLICATION_FACTOR,
+  KafkaError.INVALID_SESSION_TIMEOUT,
+  KafkaError.INCONSISTENT_GROUP_PROTOCOL,
+  KafkaError.GROUP_MAX_SIZE_REACHED,
+  KafkaError.FENCED_INSTANCE_ID,
+  KafkaError.OFFSET_METADATA_TOO_LARGE,
+  KafkaError.INVALID_COMMIT_OFFSET_SIZE,
+  KafkaError.PRODUCER_FENCED,
+  KafkaError.INVALID_TXN_STATE,
+  KafkaError.INVALID_TRANSACTION_TIMEOUT,
+]);
+
+const times = new RequestTimes();
+
+/** Since when a request has waited before the gateway could begin it: for a quota, or because the process stood still. */
+export function arrivalOf({ context }: Gateway, startedMs: number, heldSinceMs: number): number {
+  if (heldSinceMs > 0) return Math.min(heldSinceMs, startedMs);
+  const { fromMs, toMs } = context.telemetry.tracing.lastPause(startedMs);
+  return startedMs > fromMs && startedMs - toMs < AFTER_PAUSE_MS ? fromMs : startedMs;
+}
+
+/** Opens a request's own span. A sampled request needs it from the start, because the spans of other processes refer to it. */
+export function openRequestSpan({ context }: Gateway, apiName: string, parent: string, arrivedMs: number): Span {
+  return context.telemetry.tracing.open(`kafka.${apiName}`, parent, { kind: "server", startMs: arrivedMs });
+}
+
+/** Notes an error in the response; the first one counts. `leaderId` is the node that leads the partition with the error. */
+export function noteFailure(call: Call, errorCode: number, topic?: string, leaderId: NodeId = NO_NODE): void {
+  // Duplicates of jobs are expected, and their batch comes again without them.
+  if (errorCode === KafkaError.NONE || errorCode === KafkaError.DUPLICATE_RESOURCE || call.failure !== undefined)
+    return;
+  call.failure = { type: kafkaErrorName(errorCode as KafkaErrorCode), errorCode, topic, leaderId };
+}
+
+/** Records a request that has its response, once the operating system has taken that. */
+export function recordAnswered(
   call: Call,
-  context: Pick<RoleContext, "nodeId" | "telemetry">,
-  name: string,
-  error?: unknown,
+  gateway: Gateway,
+  metrics: RequestMetrics,
+  response: ResponseFrame,
+  answeredMs: number,
 ): void {
-  const { tracing } = context.telemetry;
-  const attributes = { "moldau.node.id": context.nodeId };
-  const span = tracing.openLate(`kafka.${name}`, { startMs: call.startedMs, kind: "server", attributes });
-  if (span === undefined) return;
-  const { hops } = call;
-  if (hops !== undefined)
-    span.child("route", { startMs: call.startedMs, isMinor: true }).end(undefined, hops[0]!.startMs);
-  for (const { name, nodeId, startMs, endMs, error } of hops ?? []) {
-    const part = span.child(name, { kind: "client", startMs });
-    if (nodeId >= 0) part.setAttribute("moldau.peer.node.id", nodeId);
-    part.end(error, endMs);
-  }
-  if (error !== undefined) return endFailed(call, span, error);
-  if (call.failure === undefined) tracing.watch(SLOW_WATCH_MS);
-  endWithResponse(call, span);
+  const errors = call.errors?.failed;
+  if (errors !== undefined) for (const [code] of errors) if (FAILURES.has(code)) noteFailure(call, code);
+  let bytes = 0;
+  if (response !== null) for (const piece of response) bytes += piece.length;
+  if (bytes < LARGE_RESPONSE_BYTES) record(call, gateway, metrics, answeredMs, answeredMs);
+  else recordWhenSent(call, gateway, metrics, answeredMs);
 }
 
-/** The span names for work that a role of this node does. It is no remote call, but still appears as a part of the request. */
-const ownWork: ReadonlyMap<string, string> = new Map([
-  ["broker call", "broker work"],
-  ["coordinator call", "coordinator work"],
-]);
-
-/**
- * Starts the span of a call to another node; a call to this node gets none. The first call also records the gateway's preceding
- * work. A request that is not sampled gets only a `HopMark`.
- */
-export function openHop(
-  call: Call,
-  { clock, context }: { readonly clock: Clock; readonly context: Pick<RoleContext, "nodeId" | "telemetry"> },
-  name: string,
-  nodeId: NodeId,
-): Hop | undefined {
-  const { span, startedMs } = call;
-  if (span === undefined) {
-    if (context.telemetry.tracing.slowMs === Infinity) return undefined;
-    const mark = new HopMark(nodeId === context.nodeId ? ownWork.get(name)! : name, nodeId, clock);
-    if (call.hops === undefined) call.hops = [mark];
-    else call.hops.push(mark);
-    return mark;
-  }
-  if (!call.isRouted) span.child("route", { startMs: startedMs, isMinor: true }).end();
-  call.isRouted = true;
-  if (nodeId === context.nodeId) return undefined;
-  const hop = span.child(name, { kind: "client" });
-  // The node id is -1 for the active controller, which is looked up during the call.
-  if (nodeId >= 0) hop.setAttribute("moldau.peer.node.id", nodeId);
-  return hop;
+function recordWhenSent(call: Call, gateway: Gateway, metrics: RequestMetrics, answeredMs: number): void {
+  call.memory.lend(() => record(call, gateway, metrics, answeredMs, gateway.clock.monotonicMs()));
 }
 
-/** Notes that a part of a request failed, for its span. The first failure counts. */
-export function noteFailure(call: Call, errorCode: number): void {
-  if (errorCode !== 0) call.failure ??= kafkaErrorName(errorCode as KafkaErrorCode);
+/** Records a request that closes its connection. A client that has disconnected by itself is no failure. */
+export function recordClosed(call: Call, gateway: Gateway, metrics: RequestMetrics, error: unknown): void {
+  const type = error instanceof Error ? error.name : "error";
+  if (!call.signal.aborted) call.failure ??= { type, message: String(error), leaderId: NO_NODE };
+  const nowMs = gateway.clock.monotonicMs();
+  record(call, gateway, metrics, nowMs, nowMs);
+}
+
+function record(call: Call, gateway: Gateway, metrics: RequestMetrics, answeredMs: number, sentMs: number): void {
+  const { nodeId, telemetry } = gateway.context;
+  times.measure(call, nodeId, telemetry.tracing.lastPause(sentMs), answeredMs, sentMs);
+  metrics.phases.observe(call.apiKey, times);
+  const isSlow = times.delayMs > telemetry.tracing.slowMs;
+  if (!isSlow && call.failure === undefined && call.span === undefined) return;
+  trace(call, gateway, metrics.nameOf(call.apiKey), { answeredMs, sentMs }, isSlow);
+}
+
+function trace(call: Call, gateway: Gateway, apiName: string, end: RequestEnd, isSlow: boolean): void {
+  const write = (explanation: Record<string, string | number> = {}) => {
+    const span = call.span ?? openRequestSpan(gateway, apiName, "", call.arrivedMs);
+    new RequestSpans(call, gateway, end).write(span, { ...attributesOf(call, gateway), ...explanation });
+  };
+  if (!isSlow && call.failure === undefined) return write();
+  const { cause, nodeId } = isSlow ? times.mainCause() : causeOfFailure(call, gateway.context.nodeId);
+  const explanation = {
+    "moldau.cause": cause,
+    ...(nodeId >= 0 && { "moldau.cause.node.id": nodeId }),
+    "moldau.delay_ms": Math.round(times.delayMs),
+  };
+  // Tenants are counted separately, because each sees only its own requests.
+  const key = [cause, nodeId, cause === "error" ? call.failure!.type : "", call.requester.tenant].join();
+  const request = { cause: key, caller: `${apiName} ${callerOf(call, gateway)}`, isSampled: call.span !== undefined };
+  gateway.context.telemetry.tracing.noteSlow(request, () => write(explanation));
+}
+
+function causeOfFailure(call: Call, ownId: NodeId): { cause: RequestCause; nodeId: NodeId } {
+  const { errorCode, leaderId } = call.failure!;
+  // The gateway authorizes topics itself, and a broker may have been called for the request's other partitions.
+  let hop = errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED ? undefined : call.lastHop;
+  while (hop !== undefined && leaderId !== NO_NODE && hop.nodeId !== leaderId) hop = hop.previous;
+  if (hop === undefined) return { cause: "error", nodeId: ownId };
+  const { role, nodeId } = hop;
+  if (errorCode === KafkaError.COORDINATOR_LOAD_IN_PROGRESS) return { cause: "shard_load", nodeId };
+  const hasResponded = hop.error === undefined || errorCode === KafkaError.UNKNOWN_SERVER_ERROR;
+  if (hasResponded) return { cause: "error", nodeId };
+  return { cause: role === "controller" ? "election" : role, nodeId };
 }

@@ -2,7 +2,8 @@ import type { NodeId } from "@moldau/base";
 import type { BrokerDefinition } from "@moldau/contracts";
 import type { PeerUnavailable, ServiceFor } from "@moldau/rpc";
 import type { Gateway } from "../gateway";
-import type { Call, Hop } from "../requests/call";
+import type { Call } from "../requests/call";
+import { Hop, type HopKind } from "../requests/hop";
 import { visibleError } from "../requests/visible-error";
 import { unavailabilityOf } from "./forward";
 
@@ -10,10 +11,9 @@ export type Broker = ServiceFor<typeof BrokerDefinition, "gateway">;
 
 /** How to ask one leader about several partitions. */
 export interface LeaderRequest<Item, Result> {
-  /** The span of the call, if it has one. */
-  hop?: Hop | undefined;
-  /** Results in the order of the items. */
-  ask(broker: Broker): Promise<readonly Result[]>;
+  kind?: HopKind;
+  /** Results in the order of the items. If the reply has phases, it ends `hop` with them. */
+  ask(broker: Broker, hop: Hop): Promise<readonly Result[]>;
   /** The result of an item that the response leaves out. */
   missing(item: Item): Result;
   /** The result of an item if there is no response. `unavailable` is undefined if the broker failed to process the request. */
@@ -28,13 +28,14 @@ export async function askLeader<Result extends { errorCode: number }, Item exten
   items: readonly Item[],
   question: LeaderRequest<Item, Result>,
 ): Promise<void> {
+  const hop = new Hop(call, gateway.clock, question.kind ?? "broker", leaderId);
   try {
-    const results = await question.ask(gateway.context.peers.broker(leaderId));
-    question.hop?.end();
+    const results = await question.ask(gateway.context.peers.broker(leaderId), hop);
+    hop.end();
     items.forEach((item, i) => (item.result = results[i] ?? question.missing(item)));
     for (const { result } of items) result!.errorCode = visibleError(call, result!.errorCode);
   } catch (error) {
-    question.hop?.end(String(error));
+    hop.fail(error);
     const unavailable = unavailabilityOf(call, gateway, error, `broker ${leaderId}`);
     for (const item of items) item.result = question.failed(item, unavailable, error);
   }

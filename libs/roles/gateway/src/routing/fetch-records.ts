@@ -16,6 +16,7 @@ import type { FetchRequest } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
 import { omitsSeals } from "../mirrors/omits-seals";
 import type { Call } from "../requests/call";
+import { Hop } from "../requests/hop";
 import { BrokerRoute } from "../subscriptions/broker-route";
 import { FetchingClient } from "../subscriptions/fetching-client";
 import type { AwaitedFetch } from "../subscriptions/subscriptions";
@@ -49,7 +50,11 @@ export async function fetchRecords(asked: Fetch, gateway: Gateway): Promise<read
   /** Resolves to undefined unless the cache takes the fetch. */
   const offer = (takes: (cache: RecordCache) => boolean) =>
     new Promise<CacheOutcome | undefined>((resolve) => {
-      fetch.end = resolve;
+      const hop = new Hop(call, gateway.clock, "cache", client.route!.nodeId);
+      fetch.end = (outcome) => {
+        hop.end();
+        resolve(outcome);
+      };
       if (!subscriptions.step(takes)) resolve(undefined);
     });
 
@@ -84,11 +89,11 @@ export async function fetchRecords(asked: Fetch, gateway: Gateway): Promise<read
   return takeCached(call, gateway, outcome);
 }
 
-/** Whether this is a fetch of an ordinary consumer. A sampled request shows the broker's read in its trace. */
+/** Whether this is a fetch of an ordinary consumer. */
 function mayUseCache({ call, request, consumer }: Fetch, { subscriptions }: Gateway): boolean {
   const isKnownIsolation = request.isolationLevel === 0 || request.isolationLevel === 1;
   const isOrdinary = consumer.replicaId === -1 && isKnownIsolation && !omitsSeals(call.version, request);
-  return subscriptions.isEnabled && isOrdinary && call.span === undefined && !call.signal.aborted;
+  return subscriptions.isEnabled && isOrdinary && !call.signal.aborted;
 }
 
 /** Undefined unless the cache may serve the fetch, and all partitions go to one broker without an error or a check of divergence. */

@@ -4,7 +4,8 @@ import { GROUP_METADATA_TOPIC, isGroupHeld } from "@moldau/metadata";
 import { MessageTooLong, PeerUnavailable } from "@moldau/rpc";
 import { type ResponseFrame, type Call, callContext, relay } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
-import { openHop } from "../requests/request-trace";
+import { Hop } from "../requests/hop";
+import { noteFailure } from "../requests/request-trace";
 import type { Gateway } from "../gateway";
 import { routeToOwner } from "./routes";
 
@@ -83,17 +84,18 @@ export async function askCoordinator(
   ownerId: NodeId,
   request: KafkaCall,
 ): Promise<Forwarded> {
-  const hop = openHop(call, gateway, "coordinator call", ownerId);
+  const hop = new Hop(call, gateway.clock, "coordinator", ownerId);
   try {
     const reply = await gateway.context.peers
       .coordinator(ownerId)
-      .handle(request, callContext(call, gateway, groupDeadlineMs, hop));
-    hop?.end();
+      .handle(request, callContext(call, gateway, groupDeadlineMs));
+    hop.end(reply.phases);
     if (reply.errorCode) return { error: reply.errorCode as KafkaErrorCode };
     return { body: reply.body };
   } catch (error) {
-    hop?.end(String(error));
+    hop.fail(error);
     const trouble = unavailabilityOf(call, gateway, error, `coordinator ${ownerId}`);
+    noteFailure(call, trouble ? KafkaError.COORDINATOR_NOT_AVAILABLE : codeOf(error));
     if (!trouble) return { error: codeOf(error) };
     // Repeating a commit or a join is safe, but only the client knows whether it still wants it.
     return { error: trouble.mayHaveBeenSent ? KafkaError.NOT_COORDINATOR : KafkaError.COORDINATOR_NOT_AVAILABLE };
@@ -125,18 +127,25 @@ export async function askController(
   request: KafkaCall = kafkaCall(call),
 ): Promise<Forwarded> {
   const { peers, observer } = gateway.context;
-  const hop = openHop(call, gateway, "controller call", -1);
+  const hop = new Hop(call, gateway.clock, "controller", -1);
   try {
-    const context = { ...callContext(call, gateway, deadlineFor(timeoutMs), hop), recoveryMs };
+    const onActiveController = (voter: NodeId, tookMs: number) => hop.foundController(voter, tookMs);
+    const context = { ...callContext(call, gateway, deadlineFor(timeoutMs)), recoveryMs, onActiveController };
     const reply = await peers.controller().handle(request, context);
-    hop?.end();
-    if (reply.errorCode) return { error: KafkaError.NOT_CONTROLLER };
+    if (reply.errorCode) {
+      hop.fail("no controller is active");
+      noteFailure(call, KafkaError.NOT_CONTROLLER);
+      return { error: KafkaError.NOT_CONTROLLER };
+    }
+    hop.end(reply.phases);
     if (reply.metadataOffset !== undefined)
       await observer.waitFor(reply.metadataOffset, graceMs).catch(() => undefined);
     return { body: reply.body };
   } catch (error) {
-    hop?.end(String(error));
+    hop.fail(error);
     const trouble = unavailabilityOf(call, gateway, error, "the controller");
-    return { error: trouble ? KafkaError.NOT_CONTROLLER : codeOf(error) };
+    const errorCode = trouble ? KafkaError.NOT_CONTROLLER : codeOf(error);
+    noteFailure(call, errorCode);
+    return { error: errorCode };
   }
 }

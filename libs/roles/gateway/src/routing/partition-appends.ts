@@ -5,7 +5,7 @@ import { Layout } from "@moldau/record-batch";
 import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
-import { openHop } from "../requests/request-trace";
+import { Hop } from "../requests/hop";
 import { visibleError } from "../requests/visible-error";
 import type { AppendOrder, SequencedBatch } from "./append-order";
 import { codeOf, deadlineFor, unavailabilityOf } from "./forward";
@@ -25,6 +25,7 @@ const FORWARD_MS_MIN = 5_000;
 /** The records of a Produce request for one partition. */
 export interface PartitionAppend {
   readonly append: AppendPartition;
+  readonly recordCount: number;
   /** Undefined unless the producer is idempotent. */
   readonly sequenced: SequencedBatch | undefined;
   leaderId: NodeId;
@@ -245,21 +246,22 @@ export class PartitionAppends<T> {
       metadataOffset,
       fetchMark: gateway.subscriptions.fetchMark,
     };
-    const hop = openHop(call, gateway, "broker call", leaderId);
+    const hop = new Hop(call, gateway.clock, "append", leaderId);
+    hop.batches = items;
     const lingerMs = gateway.appendLinger?.lingerMsOf(leaderId, call.client, call.startedMs);
-    const context = callContext(call, gateway, deadlineFor(timeoutMs), hop, lingerMs);
+    const context = callContext(call, gateway, deadlineFor(timeoutMs), lingerMs);
     return gateway.context.peers
       .broker(leaderId)
       .append(request, context)
       .then(
         (reply) => {
-          hop?.end();
+          hop.end(reply.phases);
           this.#takeResults(items, reply.partitions);
           if (reply.metadataOffset === undefined || reply.metadataOffset <= metadataOffset) return next(this);
           return this.#awaitMetadata(reply.metadataOffset).then(() => next(this));
         },
         (error: unknown) => {
-          hop?.end(String(error));
+          hop.fail(error);
           this.#takeFailure(leaderId, items, error);
           return next(this);
         },

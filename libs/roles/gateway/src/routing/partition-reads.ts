@@ -2,7 +2,6 @@ import { type Clock, KafkaError, type NodeId } from "@moldau/base";
 import { bytesOf, bytesOfAll, type PartitionRead } from "@moldau/fetch";
 import type { Gateway } from "../gateway";
 import { omitsSeals } from "../mirrors/omits-seals";
-import { openHop } from "../requests/request-trace";
 import { type Call, callContext } from "../requests/call";
 import { askLeader } from "./ask-leader";
 import { deadlineFor } from "./forward";
@@ -131,16 +130,16 @@ function readFromNode(
     })),
     ...limits,
   };
-  const hop = openHop(call, gateway, "broker call", leaderId);
   const context = {
     lend: (giveBack: () => void) => call.memory.lend(giveBack),
     acceptsFileRanges: call.memory.acceptsFileRanges,
-    ...callContext(call, gateway, deadlineFor(limits.maxWaitMs) + 10_000, hop),
+    ...callContext(call, gateway, deadlineFor(limits.maxWaitMs) + 10_000),
   };
   return askLeader(call, gateway, leaderId, items, {
-    hop,
-    ask: async (broker) => {
-      const { partitions } = await broker.read(request, context);
+    kind: "read",
+    ask: async (broker, hop) => {
+      const { partitions, phases } = await broker.read(request, context);
+      hop.end(phases);
       const received = gateway.rackTraffic.with(leaderId).fetch;
       for (const result of partitions) received.value += bytesOf(result);
       return partitions;

@@ -15,7 +15,8 @@ import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
 import { GROUP, mayUse } from "../requests/authorization";
 import { type Call, nodeEndpoints } from "../requests/call";
-import { noteFailure, openHop } from "../requests/request-trace";
+import { Hop } from "../requests/hop";
+import { noteFailure } from "../requests/request-trace";
 import { codeOf, unavailabilityOf } from "../routing/forward";
 import { routeToLeader } from "../routing/routes";
 import type { SessionPartition, ShareSession } from "./share-session";
@@ -212,16 +213,16 @@ export async function askBroker(
     })),
     ...limits,
   };
-  const hop = openHop(call, gateway, "broker call", brokerId);
+  const hop = new Hop(call, clock, "share", brokerId);
   session.requestsInProgress++;
   try {
-    const { partitions } = await context.peers.broker(brokerId).share(request, {
-      traceparent: (hop ?? call.span)?.traceparent ?? "",
+    const { partitions, phases } = await context.peers.broker(brokerId).share(request, {
+      traceparent: call.span?.traceparent ?? "",
       deadlineMs: DEADLINE_MS,
       callerNodeId: context.nodeId,
       lend: (giveBack) => call.memory.lend(giveBack),
     });
-    hop?.end();
+    hop.end(phases);
     const received = gateway.rackTraffic.with(brokerId).fetch;
     for (const { records } of partitions) for (const { length } of records) received.value += length;
     const heldUntilMs = clock.monotonicMs() + lockDurationMs(gateway, session);
@@ -232,7 +233,7 @@ export async function askBroker(
         item.fetched.isNew = item.result.errorCode !== KafkaError.NONE;
     });
   } catch (error) {
-    hop?.end(String(error));
+    hop.fail(error);
     const isUnavailable = unavailabilityOf(call, gateway, error, `broker ${brokerId}`) !== undefined;
     for (const item of items) fail(item, isUnavailable ? KafkaError.NOT_LEADER_OR_FOLLOWER : codeOf(error));
   } finally {

@@ -118,7 +118,7 @@ export class ProducerTraces {
       "messaging.client.id": call.clientId ?? "",
     };
     if (!request) {
-      call.span = tracing.open("kafka.Produce", parent, { kind: "server", startMs, attributes });
+      call.span = tracing.open("kafka.Produce", parent, { kind: "server", startMs: call.arrivedMs });
       return call.span;
     }
     const span = tracing.open("produce", parent, { startMs, attributes });

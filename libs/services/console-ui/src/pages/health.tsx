@@ -1,6 +1,7 @@
 import type { Health, HealthCheck } from "@moldau/console-api";
 import { Await, type Tone } from "../parts/basics";
 import { useRead } from "../state/hooks";
+import { href } from "../state/route";
 import { visible } from "../text/layout";
 import { count, plural } from "../text/units";
 
@@ -57,6 +58,7 @@ function Verdict({ status, sentence, others, checks, isBrief }: Health & { isBri
           ))}
         </ul>
       )}
+      {(!isBrief || status !== "healthy") && <a href={href(["traces"])}>Slow and failed requests</a>}
     </section>
   );
 }

@@ -1,12 +1,12 @@
-import type { Trace, TraceRow } from "@moldau/console-api";
+import type { SlowGroup, Trace, TraceRow } from "@moldau/console-api";
 import { Await, Badge, Facts, Heading } from "../parts/basics";
 import { Form } from "../parts/forms";
-import { type Column, List } from "../parts/table";
+import { type Column, List, Table } from "../parts/table";
 import { events, read } from "../state/api";
 import { useRead } from "../state/hooks";
 import { href, useRoute } from "../state/route";
 import { visible } from "../text/layout";
-import { millis, time, UNKNOWN } from "../text/units";
+import { count, millis, time, UNKNOWN } from "../text/units";
 
 const columns: Column<TraceRow>[] = [
   {
@@ -25,6 +25,34 @@ const columns: Column<TraceRow>[] = [
   { title: "Began", look: "muted", cell: ({ startMs }) => time(startMs).slice(0, 19) },
   { title: "Took", look: "number", cell: ({ workMs }) => millis(workMs) },
 ];
+
+const NAMES_MAX = 3;
+
+const causeColumns: Column<SlowGroup>[] = [
+  {
+    title: "Slow or failed requests of the last 10 minutes",
+    look: "long",
+    cell: ({ share, text, traceId }) => (
+      <a href={href(["traces", traceId])}>
+        {share < 0.005 ? "<1" : Math.round(share * 100)} % {visible(text)}
+      </a>
+    ),
+  },
+  { title: "Clients", look: "long", cell: ({ clients }) => listed(clients) },
+  { title: "Topics and groups", look: "long", cell: ({ topics, groups }) => listed([...topics, ...groups]) },
+  { title: "Requests", look: "number", cell: ({ requests }) => count(requests) },
+  { title: "Longest delay", look: "number", cell: ({ delayMs }) => millis(delayMs) },
+];
+
+function listed(names: readonly string[]): string {
+  const more = names.length > NAMES_MAX ? ` and ${count(names.length - NAMES_MAX)} more` : "";
+  return names.slice(0, NAMES_MAX).join(", ") + more || UNKNOWN;
+}
+
+/** The causes of slow and failed requests, each with a link to its slowest trace. */
+function Causes({ causes }: { causes: readonly SlowGroup[] }) {
+  return causes.length === 0 ? null : <Table columns={causeColumns} rows={causes} keyOf={({ text }) => text} />;
+}
 
 /** The topics, queries and connectors that a trace passes through, each with a link to its own traces. */
 function Subjects({ topics, queries, connectors, subject }: TraceRow) {
@@ -72,7 +100,12 @@ export function TracesPage() {
       <List
         name="traces"
         params={filter}
-        notice={(page) => <Problems {...page} />}
+        notice={(page) => (
+          <>
+            <Problems {...page} />
+            <Causes {...page} />
+          </>
+        )}
         columns={columns}
         keyOf={({ id }) => id}
         empty={

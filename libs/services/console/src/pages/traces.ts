@@ -7,6 +7,7 @@ import {
   passesThrough,
   placeOf,
   serviceTracesPath,
+  slowGroupsOf,
   type Span,
   subjectsOf,
   type Trace,
@@ -33,12 +34,11 @@ export const traceReads: Readers<"traces" | "trace"> = {
   async traces(input, ctx) {
     const { sample, ...filter } = validateInput(tracesInput, input);
     const { spans, problems, named } = await readSpans(ctx, { sampleMs: sample === "true" ? SAMPLE_MS : 0 });
-    const rows = tracesOf(spans)
-      .filter((trace) => passesThrough(trace, filter))
-      .map((trace) => rowOf(trace, named))
-      .sort((a, b) => b.workMs - a.workMs);
+    const traces = tracesOf(spans).filter((trace) => passesThrough(trace, filter));
+    const rows = traces.map((trace) => rowOf(trace, named)).sort((a, b) => b.workMs - a.workMs);
+    const causes = slowGroupsOf(traces).map((group) => ({ ...group, text: named(group.text) }));
     const page = pageOf(input, rows, textsOf.traces);
-    return { ...page, problems };
+    return { ...page, problems, causes };
   },
 
   async trace(input, ctx) {

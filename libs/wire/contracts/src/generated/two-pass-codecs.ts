@@ -1,7 +1,7 @@
 // Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
 import type { EmbeddedSizes, TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, FollowedPartition, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
-import type { Confinement, Frame, KafkaAnswer, KafkaCall, Kernel, Parcel, SampledRecord, SampledRecords } from "./moldau/v1/common";
+import type { Confinement, Frame, KafkaAnswer, KafkaCall, Kernel, Parcel, Phases, SampledRecord, SampledRecords } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
 import type { AcquiredRange, ReclaimedJob, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
@@ -199,6 +199,7 @@ export const appendReply: TwoPasses<AppendReply> = {
 function sizeAppendReply(message: AppendReply, sizes: EmbeddedSizes): number {
   let size = optionalFieldSize(message.metadataOffset);
   for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeAppendResult(item, sizes)));
+  if (message.phases !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.phases, sizes)));
   return size;
 }
 
@@ -209,6 +210,11 @@ function writeAppendReply(message: AppendReply, target: Buffer, position: number
     position = writeAppendResult(item, target, position, sizes);
   }
   position = writeOptionalField(target, position, 0x10, message.metadataOffset);
+  if (message.phases !== undefined) {
+    position = writeVarint(target, position, 0x1a);
+    position = writeVarint(target, position, sizes.next());
+    position = writePhases(message.phases, target, position, sizes);
+  }
   return position;
 }
 
@@ -216,6 +222,7 @@ function readAppendReply(reader: WireReader): AppendReply {
   const message: AppendReply = {
     partitions: [],
     metadataOffset: undefined,
+    phases: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -224,6 +231,11 @@ function readAppendReply(reader: WireReader): AppendReply {
       reader.leave(outer);
     }
     else if (tag === 0x10) message.metadataOffset = reader.int64();
+    else if (tag === 0x1a) {
+      const outer = reader.enter();
+      message.phases = readPhases(reader);
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;
@@ -313,6 +325,87 @@ function readRecordError(reader: WireReader): RecordError {
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.batchIndex = reader.int32();
     else if (tag === 0x12) message.message = reader.string();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizePhases(message: Phases, sizes: EmbeddedSizes): number {
+  let size = numberFieldSize(message.totalUs) +
+    numberFieldSize(message.loadUs) +
+    numberFieldSize(message.backlogUs) +
+    numberFieldSize(message.queueUs) +
+    numberFieldSize(message.validateUs) +
+    numberFieldSize(message.diskUs) +
+    numberFieldSize(message.idleUs) +
+    numberFieldSize(message.downloadUs) +
+    numberFieldSize(message.syncUs) +
+    numberFieldSize(message.replicationUs) +
+    numberFieldSize(message.appendUs) +
+    numberFieldSize(message.peerId) +
+    numberFieldSize(message.downloadAgeUs);
+  if (message.append !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.append, sizes)));
+  return size;
+}
+
+function writePhases(message: Phases, target: Buffer, position: number, sizes: EmbeddedSizes): number {
+  position = writeNumberField(target, position, 0x08, message.totalUs);
+  position = writeNumberField(target, position, 0x10, message.loadUs);
+  position = writeNumberField(target, position, 0x18, message.backlogUs);
+  position = writeNumberField(target, position, 0x20, message.queueUs);
+  position = writeNumberField(target, position, 0x28, message.validateUs);
+  position = writeNumberField(target, position, 0x30, message.diskUs);
+  position = writeNumberField(target, position, 0x38, message.idleUs);
+  position = writeNumberField(target, position, 0x40, message.downloadUs);
+  position = writeNumberField(target, position, 0x48, message.syncUs);
+  position = writeNumberField(target, position, 0x50, message.replicationUs);
+  position = writeNumberField(target, position, 0x58, message.appendUs);
+  position = writeNumberField(target, position, 0x60, message.peerId);
+  if (message.append !== undefined) {
+    position = writeVarint(target, position, 0x6a);
+    position = writeVarint(target, position, sizes.next());
+    position = writePhases(message.append, target, position, sizes);
+  }
+  position = writeNumberField(target, position, 0x70, message.downloadAgeUs);
+  return position;
+}
+
+function readPhases(reader: WireReader): Phases {
+  const message: Phases = {
+    totalUs: 0,
+    loadUs: 0,
+    backlogUs: 0,
+    queueUs: 0,
+    validateUs: 0,
+    diskUs: 0,
+    idleUs: 0,
+    downloadUs: 0,
+    syncUs: 0,
+    replicationUs: 0,
+    appendUs: 0,
+    peerId: 0,
+    append: undefined,
+    downloadAgeUs: 0,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.totalUs = reader.int64();
+    else if (tag === 0x10) message.loadUs = reader.int64();
+    else if (tag === 0x18) message.backlogUs = reader.int64();
+    else if (tag === 0x20) message.queueUs = reader.int64();
+    else if (tag === 0x28) message.validateUs = reader.int64();
+    else if (tag === 0x30) message.diskUs = reader.int64();
+    else if (tag === 0x38) message.idleUs = reader.int64();
+    else if (tag === 0x40) message.downloadUs = reader.int64();
+    else if (tag === 0x48) message.syncUs = reader.int64();
+    else if (tag === 0x50) message.replicationUs = reader.int64();
+    else if (tag === 0x58) message.appendUs = reader.int64();
+    else if (tag === 0x60) message.peerId = reader.int32();
+    else if (tag === 0x6a) {
+      const outer = reader.enter();
+      message.append = readPhases(reader);
+      reader.leave(outer);
+    }
+    else if (tag === 0x70) message.downloadAgeUs = reader.int64();
     else reader.skip(tag);
   }
   return message;
@@ -482,6 +575,7 @@ export const readReply: TwoPasses<ReadReply> = {
 function sizeReadReply(message: ReadReply, sizes: EmbeddedSizes): number {
   let size = optionalFieldSize(message.streamVersion);
   for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeReadResult(item, sizes)));
+  if (message.phases !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.phases, sizes)));
   return size;
 }
 
@@ -492,6 +586,11 @@ function writeReadReply(message: ReadReply, target: Buffer, position: number, si
     position = writeReadResult(item, target, position, sizes);
   }
   position = writeOptionalField(target, position, 0x10, message.streamVersion);
+  if (message.phases !== undefined) {
+    position = writeVarint(target, position, 0x1a);
+    position = writeVarint(target, position, sizes.next());
+    position = writePhases(message.phases, target, position, sizes);
+  }
   return position;
 }
 
@@ -499,6 +598,7 @@ function readReadReply(reader: WireReader): ReadReply {
   const message: ReadReply = {
     partitions: [],
     streamVersion: undefined,
+    phases: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -507,6 +607,11 @@ function readReadReply(reader: WireReader): ReadReply {
       reader.leave(outer);
     }
     else if (tag === 0x10) message.streamVersion = reader.int32();
+    else if (tag === 0x1a) {
+      const outer = reader.enter();
+      message.phases = readPhases(reader);
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;
@@ -1098,18 +1203,25 @@ export const kafkaAnswer: TwoPasses<KafkaAnswer> = {
   decode: (bytes) => readKafkaAnswer(new WireReader(bytes)),
 };
 
-function sizeKafkaAnswer(message: KafkaAnswer): number {
-  return bytesFieldSize(message.body) +
+function sizeKafkaAnswer(message: KafkaAnswer, sizes: EmbeddedSizes): number {
+  let size = bytesFieldSize(message.body) +
     optionalFieldSize(message.errorCode) +
     optionalFieldSize(message.leaderId) +
     optionalFieldSize(message.metadataOffset);
+  if (message.phases !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.phases, sizes)));
+  return size;
 }
 
-function writeKafkaAnswer(message: KafkaAnswer, target: Buffer, position: number): number {
+function writeKafkaAnswer(message: KafkaAnswer, target: Buffer, position: number, sizes: EmbeddedSizes): number {
   position = writeBytesField(target, position, 0x0a, message.body);
   position = writeOptionalField(target, position, 0x10, message.errorCode);
   position = writeOptionalField(target, position, 0x18, message.leaderId);
   position = writeOptionalField(target, position, 0x20, message.metadataOffset);
+  if (message.phases !== undefined) {
+    position = writeVarint(target, position, 0x2a);
+    position = writeVarint(target, position, sizes.next());
+    position = writePhases(message.phases, target, position, sizes);
+  }
   return position;
 }
 
@@ -1119,12 +1231,18 @@ function readKafkaAnswer(reader: WireReader): KafkaAnswer {
     errorCode: undefined,
     leaderId: undefined,
     metadataOffset: undefined,
+    phases: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) message.body = reader.view();
     else if (tag === 0x10) message.errorCode = reader.int32();
     else if (tag === 0x18) message.leaderId = reader.int32();
     else if (tag === 0x20) message.metadataOffset = reader.int64();
+    else if (tag === 0x2a) {
+      const outer = reader.enter();
+      message.phases = readPhases(reader);
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;
@@ -1753,6 +1871,7 @@ export const shareReply: TwoPasses<ShareReply> = {
 function sizeShareReply(message: ShareReply, sizes: EmbeddedSizes): number {
   let size = numberFieldSize(message.hasExtensions ? 1 : 0);
   for (const item of message.partitions) size += delimitedSize(sizes.set(sizes.reserve(), sizeShareResult(item, sizes)));
+  if (message.phases !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.phases, sizes)));
   return size;
 }
 
@@ -1763,6 +1882,11 @@ function writeShareReply(message: ShareReply, target: Buffer, position: number, 
     position = writeShareResult(item, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x10, message.hasExtensions ? 1 : 0);
+  if (message.phases !== undefined) {
+    position = writeVarint(target, position, 0x1a);
+    position = writeVarint(target, position, sizes.next());
+    position = writePhases(message.phases, target, position, sizes);
+  }
   return position;
 }
 
@@ -1770,6 +1894,7 @@ function readShareReply(reader: WireReader): ShareReply {
   const message: ShareReply = {
     partitions: [],
     hasExtensions: false,
+    phases: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x0a) {
@@ -1778,6 +1903,11 @@ function readShareReply(reader: WireReader): ShareReply {
       reader.leave(outer);
     }
     else if (tag === 0x10) message.hasExtensions = reader.bool();
+    else if (tag === 0x1a) {
+      const outer = reader.enter();
+      message.phases = readPhases(reader);
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;

@@ -59,7 +59,7 @@ export class StreamedReplica implements StreamListener {
     hosted.traced?.onFollowerFetch(this.#queue.followerId, this.#stream.pushedEnd);
     this.#noteFacts();
     this.#queue.enqueue(this, true);
-    hosted.settle();
+    hosted.settle(this.#queue.followerId);
     hosted.noteLogStarts();
     if (this.#stream.state.at === "joining") void this.#pushBacklog();
   }
@@ -89,7 +89,7 @@ export class StreamedReplica implements StreamListener {
     if (hosted.replica.onStreamProgress(this.#stream, progress, nowMs)) {
       hosted.traced?.onFollowerFetch(this.#queue.followerId, progress.logEndOffset);
     }
-    hosted.settle();
+    hosted.settle(this.#queue.followerId);
     hosted.noteLogStarts();
   }
 

@@ -6,7 +6,15 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { Frame, Kernel, SampledRecords, TopicPartitionRef, WriteMarkersReply, WriteMarkersRequest } from "./common";
+import {
+  Frame,
+  Kernel,
+  Phases,
+  SampledRecords,
+  TopicPartitionRef,
+  WriteMarkersReply,
+  WriteMarkersRequest,
+} from "./common";
 import {
   DescribeSharePartitionsReply,
   DescribeSharePartitionsRequest,
@@ -59,7 +67,11 @@ export interface AppendPartition {
 export interface AppendReply {
   partitions: AppendResult[];
   /** Offset of the broker's metadata if it is not the leader of some partition. */
-  metadataOffset?: number | undefined;
+  metadataOffset?:
+    | number
+    | undefined;
+  /** Of the partition that ended last. */
+  phases?: Phases | undefined;
 }
 
 export interface AppendResult {
@@ -125,7 +137,11 @@ export interface ReadPartition {
 export interface ReadReply {
   partitions: ReadResult[];
   /** For a follower: set if this broker accepts a replication stream (replication.proto). The only version is 1. */
-  streamVersion?: number | undefined;
+  streamVersion?:
+    | number
+    | undefined;
+  /** For a consumer. */
+  phases?: Phases | undefined;
 }
 
 export interface ReadResult {
@@ -989,7 +1005,7 @@ export const AppendPartition: MessageFns<AppendPartition> = {
 };
 
 function createBaseAppendReply(): AppendReply {
-  return { partitions: [], metadataOffset: undefined };
+  return { partitions: [], metadataOffset: undefined, phases: undefined };
 }
 
 export const AppendReply: MessageFns<AppendReply> = {
@@ -999,6 +1015,9 @@ export const AppendReply: MessageFns<AppendReply> = {
     }
     if (message.metadataOffset !== undefined) {
       writer.uint32(16).int64(message.metadataOffset);
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -1030,6 +1049,14 @@ export const AppendReply: MessageFns<AppendReply> = {
             }
 
             message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1571,7 +1598,7 @@ export const ReadPartition: MessageFns<ReadPartition> = {
 };
 
 function createBaseReadReply(): ReadReply {
-  return { partitions: [], streamVersion: undefined };
+  return { partitions: [], streamVersion: undefined, phases: undefined };
 }
 
 export const ReadReply: MessageFns<ReadReply> = {
@@ -1581,6 +1608,9 @@ export const ReadReply: MessageFns<ReadReply> = {
     }
     if (message.streamVersion !== undefined) {
       writer.uint32(16).int32(message.streamVersion);
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -1612,6 +1642,14 @@ export const ReadReply: MessageFns<ReadReply> = {
             }
 
             message.streamVersion = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }

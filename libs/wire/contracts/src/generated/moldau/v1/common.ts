@@ -73,6 +73,41 @@ export interface KafkaAnswer {
     | undefined;
   /** Offset of the metadata record with the change, if the request made one: metadata images show the change from this offset on. */
   metadataOffset?: number | undefined;
+  phases?: Phases | undefined;
+}
+
+/**
+ * How a role has spent the time of a call, from which the gateway records the request. The phases follow each other in the order
+ * of their fields, and the rest of `total_us` is the role's own work. Replies of release 0.7 have none.
+ */
+export interface Phases {
+  totalUs: number;
+  /** The coordinator was loading the shard. */
+  loadUs: number;
+  /** A log's write queue was full. */
+  backlogUs: number;
+  /** Behind earlier changes of the partition or shard, or while the partition was being opened. */
+  queueUs: number;
+  validateUs: number;
+  /** Writing to the log, or reading from it. */
+  diskUs: number;
+  /** Waiting as the client has requested: for new records, or for the other members of a group. */
+  idleUs: number;
+  /** Waiting for a download from tiered storage. */
+  downloadUs: number;
+  /** A written batch waited for the leader's sync, or for its followers: the whole wait counts for the one that came last. */
+  syncUs: number;
+  replicationUs: number;
+  /** A coordinator's append to its shard. */
+  appendUs: number;
+  /** The follower of `replication_us`, or the partition leader of `append_us`. */
+  peerId: number;
+  /** That leader's reply. */
+  append?:
+    | Phases
+    | undefined;
+  /** The age of a download for which the reader got no records. It outlasts the read, since the reader tries again. */
+  downloadAgeUs: number;
 }
 
 /**
@@ -413,7 +448,13 @@ export const Confinement: MessageFns<Confinement> = {
 };
 
 function createBaseKafkaAnswer(): KafkaAnswer {
-  return { body: new Uint8Array(0), errorCode: undefined, leaderId: undefined, metadataOffset: undefined };
+  return {
+    body: new Uint8Array(0),
+    errorCode: undefined,
+    leaderId: undefined,
+    metadataOffset: undefined,
+    phases: undefined,
+  };
 }
 
 export const KafkaAnswer: MessageFns<KafkaAnswer> = {
@@ -429,6 +470,9 @@ export const KafkaAnswer: MessageFns<KafkaAnswer> = {
     }
     if (message.metadataOffset !== undefined) {
       writer.uint32(32).int64(message.metadataOffset);
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(42).fork()).join();
     }
     return writer;
   },
@@ -476,6 +520,218 @@ export const KafkaAnswer: MessageFns<KafkaAnswer> = {
             }
 
             message.metadataOffset = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 42) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBasePhases(): Phases {
+  return {
+    totalUs: 0,
+    loadUs: 0,
+    backlogUs: 0,
+    queueUs: 0,
+    validateUs: 0,
+    diskUs: 0,
+    idleUs: 0,
+    downloadUs: 0,
+    syncUs: 0,
+    replicationUs: 0,
+    appendUs: 0,
+    peerId: 0,
+    append: undefined,
+    downloadAgeUs: 0,
+  };
+}
+
+export const Phases: MessageFns<Phases> = {
+  encode(message: Phases, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.totalUs !== 0) {
+      writer.uint32(8).int64(message.totalUs);
+    }
+    if (message.loadUs !== 0) {
+      writer.uint32(16).int64(message.loadUs);
+    }
+    if (message.backlogUs !== 0) {
+      writer.uint32(24).int64(message.backlogUs);
+    }
+    if (message.queueUs !== 0) {
+      writer.uint32(32).int64(message.queueUs);
+    }
+    if (message.validateUs !== 0) {
+      writer.uint32(40).int64(message.validateUs);
+    }
+    if (message.diskUs !== 0) {
+      writer.uint32(48).int64(message.diskUs);
+    }
+    if (message.idleUs !== 0) {
+      writer.uint32(56).int64(message.idleUs);
+    }
+    if (message.downloadUs !== 0) {
+      writer.uint32(64).int64(message.downloadUs);
+    }
+    if (message.syncUs !== 0) {
+      writer.uint32(72).int64(message.syncUs);
+    }
+    if (message.replicationUs !== 0) {
+      writer.uint32(80).int64(message.replicationUs);
+    }
+    if (message.appendUs !== 0) {
+      writer.uint32(88).int64(message.appendUs);
+    }
+    if (message.peerId !== 0) {
+      writer.uint32(96).int32(message.peerId);
+    }
+    if (message.append !== undefined) {
+      Phases.encode(message.append, writer.uint32(106).fork()).join();
+    }
+    if (message.downloadAgeUs !== 0) {
+      writer.uint32(112).int64(message.downloadAgeUs);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Phases {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBasePhases();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.totalUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.loadUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.backlogUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.queueUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 5: {
+            if (tag !== 40) {
+              break;
+            }
+
+            message.validateUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 6: {
+            if (tag !== 48) {
+              break;
+            }
+
+            message.diskUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 7: {
+            if (tag !== 56) {
+              break;
+            }
+
+            message.idleUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 8: {
+            if (tag !== 64) {
+              break;
+            }
+
+            message.downloadUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 9: {
+            if (tag !== 72) {
+              break;
+            }
+
+            message.syncUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 10: {
+            if (tag !== 80) {
+              break;
+            }
+
+            message.replicationUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 11: {
+            if (tag !== 88) {
+              break;
+            }
+
+            message.appendUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 12: {
+            if (tag !== 96) {
+              break;
+            }
+
+            message.peerId = reader.int32();
+            continue;
+          }
+          case 13: {
+            if (tag !== 106) {
+              break;
+            }
+
+            message.append = Phases.decode(reader, reader.uint32());
+            continue;
+          }
+          case 14: {
+            if (tag !== 112) {
+              break;
+            }
+
+            message.downloadAgeUs = longToNumber(reader.int64());
             continue;
           }
         }

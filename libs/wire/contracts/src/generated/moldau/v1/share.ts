@@ -6,7 +6,7 @@
 
 /* eslint-disable */
 import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
-import { SampledRecords, TopicPartitionRef } from "./common";
+import { Phases, SampledRecords, TopicPartitionRef } from "./common";
 
 /** If a session ends, the leader releases all of its records. */
 export enum ShareSessionEnd {
@@ -90,6 +90,7 @@ export interface ShareReply {
   partitions: ShareResult[];
   /** Always true. Without it, a gateway of release 0.7 offers job workers only what Kafka does. */
   hasExtensions: boolean;
+  phases?: Phases | undefined;
 }
 
 export interface ShareResult {
@@ -713,7 +714,7 @@ export const ShareAcknowledgement: MessageFns<ShareAcknowledgement> = {
 };
 
 function createBaseShareReply(): ShareReply {
-  return { partitions: [], hasExtensions: false };
+  return { partitions: [], hasExtensions: false, phases: undefined };
 }
 
 export const ShareReply: MessageFns<ShareReply> = {
@@ -723,6 +724,9 @@ export const ShareReply: MessageFns<ShareReply> = {
     }
     if (message.hasExtensions !== false) {
       writer.uint32(16).bool(message.hasExtensions);
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(26).fork()).join();
     }
     return writer;
   },
@@ -754,6 +758,14 @@ export const ShareReply: MessageFns<ShareReply> = {
             }
 
             message.hasExtensions = reader.bool();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -1,0 +1,40 @@
+import { slowGroupsOf } from "./slow-requests";
+import type { Span } from "./span";
+import { tracesOf } from "./trace";
+
+function request(traceId: string, startMs: number, attributes: Span["attributes"]): Span {
+  const place = { traceId, spanId: traceId, parentSpanId: "", service: "moldau-gateway", nodeId: 301 };
+  return { name: "kafka.Produce", kind: "server", startMs, durationMs: 1, attributes, ...place };
+}
+
+const slow = (count: number, delayMs: number, clientId: string) => ({
+  "moldau.cause": "follower",
+  "moldau.cause.node.id": 3,
+  "moldau.similar_requests": count,
+  "moldau.delay_ms": delayMs,
+  "messaging.client.id": clientId,
+});
+
+const traces = tracesOf([
+  request("a", 0, { ...slow(4, 2_500, "till"), "moldau.topics": "sales,orders" }),
+  request("b", 50, { ...slow(90, 1_200, "shop"), "messaging.destination.name": "orders", "user.name": "User:ann" }),
+  request("c", 90, { ...slow(6, 0, "old"), "moldau.cause": "error", "error.type": "MESSAGE_TOO_LARGE" }),
+  request("sampled", 90, { "messaging.client.id": "shop" }),
+]);
+
+it("groups requests by cause, with the slowest trace and the most affected names first", () => {
+  expect(slowGroupsOf(traces)).toMatchObject([
+    {
+      text: "waited for follower 3",
+      share: 0.94,
+      traceId: "a",
+      clients: ["shop (User:ann)", "till"],
+      topics: ["orders", "sales"],
+    },
+    { text: "failed with MESSAGE_TOO_LARGE at node 3", requests: 6 },
+  ]);
+});
+
+it("leaves out earlier requests", () => {
+  expect(slowGroupsOf(traces, 60).map(({ cause, share }) => [cause, share])).toEqual([["error", 1]]);
+});

@@ -1,0 +1,66 @@
+import type { Metrics } from "@moldau/telemetry";
+import type { RequestTimes } from "./request-times";
+
+type Histogram = { observe(value: number): void };
+type Histograms = Record<"queue" | "local" | "remote" | "throttle" | "send", Histogram>;
+
+/** The time of requests by API and phase, under Kafka's names. Source: kafka.network.RequestMetrics. */
+export class PhaseMetrics {
+  readonly #byApi = new Map<number, Histograms>();
+
+  constructor(
+    private readonly metrics: Metrics,
+    private readonly nameOf: (apiKey: number) => string,
+  ) {}
+
+  observe(apiKey: number, times: RequestTimes): void {
+    const { queue, local, remote, throttle, send } = this.#byApi.get(apiKey) ?? this.#register(apiKey);
+    queue.observe(times.queueMs);
+    local.observe(times.localMs);
+    remote.observe(times.remoteMs);
+    throttle.observe(times.throttleMs);
+    send.observe(times.sendMs);
+  }
+
+  #register(apiKey: number): Histograms {
+    const { metrics } = this;
+    const api = this.nameOf(apiKey);
+    const histograms = {
+      queue: metrics
+        .histogram(
+          "kafka_network_requestmetrics_requestqueuetimems",
+          "Milliseconds that a request waited for earlier requests, a loading shard or a blocked gateway",
+          ["request"],
+        )
+        .of(api),
+      local: metrics
+        .histogram(
+          "kafka_network_requestmetrics_localtimems",
+          "Milliseconds of a request's work in all roles, with their disks and the network between them",
+          ["request"],
+        )
+        .of(api),
+      remote: metrics
+        .histogram(
+          "kafka_network_requestmetrics_remotetimems",
+          "Milliseconds that a request waited for followers, new records, a rebalance, tiered storage or an election",
+          ["request"],
+        )
+        .of(api),
+      throttle: metrics
+        .histogram("kafka_network_requestmetrics_throttletimems", "Milliseconds that a request waited for a quota", [
+          "request",
+        ])
+        .of(api),
+      send: metrics
+        .histogram(
+          "kafka_network_requestmetrics_responsesendtimems",
+          "Milliseconds until the operating system had accepted a response; 0 for responses below 32 KB",
+          ["request"],
+        )
+        .of(api),
+    };
+    this.#byApi.set(apiKey, histograms);
+    return histograms;
+  }
+}
