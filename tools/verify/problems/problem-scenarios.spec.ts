@@ -180,8 +180,6 @@ const INCIDENTS: Record<IncidentId, object> = {
   "missed-changes": text,
   "rejected-updates": { remedies: ["Add a key."], ...text },
   "withdrawn-tables": text,
-  "omitted-columns": { ...table, ...text },
-  "zero-dates": { ...table, ...text },
   "unlogged-cascades": { parent: "public.customers", ...table },
   "repeated-rows": table,
   "versioned-table": table,

@@ -9,6 +9,7 @@ import { Progress } from "./capture/progress";
 import { type ConnectorFile, parseConnectorFile } from "./connector-file";
 import { optional, problemsOf, runVerification } from "./requests";
 import {
+  isEqual,
   causeOf,
   errorText,
   failureOf,
@@ -248,7 +249,7 @@ export async function verify({ session, api, argument, tables: [table], options 
     (text) => progress.show(text),
   ).finally(() => progress.clear());
   if (data.state === "FAILED") throw new CliError(printable(data.message));
-  if (data.differences.length > 0) session.exitCode = 1;
+  if (!isEqual(data)) session.exitCode = 1;
   await session.print({ data, text: () => verificationText(data, { connector: argument, name: table!, sink }) });
 }
 

@@ -113,10 +113,6 @@ export function connectCommands(program: Command, session: Session): Command {
     .option("--name <name>", "the prefix of the connectors and topics; the default is SOURCE-to-TARGET")
     .option("--table <name>", "copy only this table; repeat it", collect)
     .addOption(formatOption("json"))
-    .option(
-      "--exact-schema",
-      "drop the columns that the source drops; from MySQL to MySQL, also keep the types exactly",
-    )
     .option("--source-config <key=value>", "sets a key of the source connector; repeat it", collect)
     .option("--sink-config <key=value>", "sets a key of the sink connector; repeat it", collect)
     .option(

@@ -50,6 +50,7 @@ export interface Overview {
 export interface Verification {
   readonly copy: string;
   readonly columns: readonly string[];
+  readonly extraColumns?: Readonly<Record<"dropped" | "others", readonly string[]>> | undefined;
   readonly rows: Readonly<Record<"equal" | "changing" | "missing" | "extra" | "different", number>>;
   readonly differences: readonly { readonly kind: string; readonly key: string; readonly columns: readonly string[] }[];
   readonly repaired?: Readonly<Record<"written" | "deleted", number>>;
@@ -132,11 +133,22 @@ export function errorText({ message, timestamp, record }: RecordError): string {
   return printable(`${new Date(timestamp).toISOString()} ${message}${where}`);
 }
 
+/** Undefined unless the copy has a column that its source has dropped. */
+export function droppedColumnsText({ extraColumns }: Pick<Verification, "extraColumns">): string | undefined {
+  if (!extraColumns?.dropped.length) return undefined;
+  return `The copy still has columns that the source has dropped: ${extraColumns.dropped.join(", ")}. The worker drops them, or logs why it cannot. To keep them, set the sink's exact.schema.enabled to false.`;
+}
+
+export function isEqual(verification: Verification): boolean {
+  return verification.differences.length === 0 && droppedColumnsText(verification) === undefined;
+}
+
 export async function verificationText(
-  { copy, columns, rows, differences, repaired, note }: Verification,
+  { copy, columns, extraColumns, rows, differences, repaired, note }: Verification,
   { connector, name, sink }: { connector: string; name: string; sink: string | undefined },
 ): Promise<string> {
   const { equal, changing, missing, extra, different } = rows;
+  const dropped = droppedColumnsText({ extraColumns });
   const summary = [
     ...(repaired ? [`Repaired rows: ${repaired.written} written, ${repaired.deleted} deleted.`] : []),
     `Compared ${name} with ${copy}, in the columns ${columns.join(", ") || "of the key"}.`,
@@ -149,6 +161,8 @@ export async function verificationText(
     ...(differences.length > 0 && sink && !repaired
       ? [`To change only these rows, including the extra ones, run this command with --repair.`]
       : []),
+    ...(extraColumns?.others.length ? [`Only the copy has these columns: ${extraColumns.others.join(", ")}.`] : []),
+    ...(dropped ? [dropped] : []),
     ...(note ? [note] : []),
   ]
     .map(printable)

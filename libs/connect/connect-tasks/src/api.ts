@@ -224,6 +224,8 @@ export interface Verification {
   readonly copy: string;
   /** The columns that were compared. */
   readonly columns: readonly string[];
+  /** The columns that only the copy has. It differs from its table if the source has `dropped` one. */
+  readonly extraColumns?: Readonly<Record<"dropped" | "others", readonly string[]>> | undefined;
   /** `changing` rows had an event during the comparison, which explains their difference. */
   readonly rows: Readonly<Record<"equal" | "changing" | RowDifference["kind"], number>>;
   /** The list has at most 100 differences. */

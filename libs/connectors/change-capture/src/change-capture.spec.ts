@@ -84,6 +84,14 @@ describe("ChangeCapture", () => {
     });
   });
 
+  it("rejects a mask that would leave the values visible", () => {
+    const capture = create({ "column.mask.with.3.chars": ".*card" });
+    expect(() => capture.table(tableWith("card", "name"))).toThrow(/keys of records would show it/);
+    const table = tableWith("id");
+    const columns = [...table.columns, { name: "card", schema: Schemas.int64(), typeName: "int8" }];
+    expect(() => capture.table({ ...table, columns })).toThrow(/not text/);
+  });
+
   it("treats column names as data", () => {
     const row = JSON.parse('{ "__proto__": "a", "\\"}); throw 1; //": "b" }') as Record<string, string>;
     expect(Object.entries(rowOf({}, row) as object)).toEqual(Object.entries(row));

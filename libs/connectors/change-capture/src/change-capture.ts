@@ -19,6 +19,7 @@ import {
 import { columnMappers } from "./column-mappers";
 import type { ChangeCaptureConfig } from "./config";
 import { anyOf, includedNames, keyColumnFilters, type NameFilter, snapshotOverrides } from "./filters";
+import { HiddenColumns, type TableColumns } from "./hidden-columns";
 import { adjustFieldName, adjustSchemaName, sharedTopics, tableTopic, topicName } from "./names";
 import { eventTime } from "./source-info";
 import type { StatesContext } from "./states/table-entries";
@@ -61,6 +62,7 @@ const heartbeatValueSchema = Schemas.struct(
 export class ChangeCapture {
   readonly sourcePartition: Position;
   readonly states: TableStates;
+  readonly hiddenColumns: HiddenColumns;
   /** Set between `begin` and `end`, if `provide.transaction.metadata` is on. */
   transaction: Transaction | undefined;
 
@@ -70,6 +72,7 @@ export class ChangeCapture {
   private readonly mapColumn: ReturnType<typeof columnMappers>;
   private readonly overrides: ReadonlyMap<string, string>;
   private readonly placeholder: Placeholder;
+  private readonly warnOnce: (message: string) => void;
   private time = eventTime(0);
   private heartbeatDueMs = 0;
 
@@ -91,10 +94,12 @@ export class ChangeCapture {
     const context = { ...SILENT, ...options.context, config, properties };
     const warned = new Set<string>();
     this.states = new TableStates(context);
-    this.mapColumn = columnMappers(config, properties, (message) => {
+    this.hiddenColumns = new HiddenColumns(config["column.exclude.list"], properties, context.state);
+    this.warnOnce = (message) => {
       if (!warned.has(message)) context.log.warn(message);
       warned.add(message);
-    });
+    };
+    this.mapColumn = columnMappers(config, properties, this.warnOnce);
     this.overrides = snapshotOverrides(config["snapshot.select.statement.overrides"], properties);
   }
 
@@ -154,14 +159,18 @@ export class ChangeCapture {
     return warnings.slice(-WARNINGS_MAX);
   }
 
-  /** Warnings about exclusions and masks that match nothing. It calls `describe` only if there are such settings. */
-  async unmatchedPatterns(
-    describe: () => Promise<readonly (TableId & { readonly capturedColumns: readonly string[] })[]>,
+  /**
+   * Checks the patterns that keep data out of Kafka, and returns warnings. It calls `describe` only if there are such settings.
+   * @throws ConfigError if a mask or an exclusion of a column matches nothing
+   */
+  async checkPatterns(
+    describe: () => Promise<readonly TableColumns[]>,
     otherNamespaces: readonly string[],
   ): Promise<string[]> {
     const keys = protectingKeys(this.config, this.options.properties);
-    if (keys.length === 0) return [];
+    if (keys.length === 0 && !this.hiddenColumns.needsCheck) return [];
     const all = await describe();
+    if (this.hiddenColumns.needsCheck) this.hiddenColumns.check(all);
     return unmatchedPatterns(keys, {
       namespaces: [...all.map(({ namespace }) => namespace), ...otherNamespaces],
       tables: all.flatMap(namesOf),
@@ -171,9 +180,9 @@ export class ChangeCapture {
     });
   }
 
-  /** A TRUNCATE is an incident unless it has an event, or the user has chosen to skip it. */
+  /** A TRUNCATE is repaired, unless it has an event, or the user has chosen to skip it. */
   noteTruncated(table: TableId): void {
-    if (this.states.repairs || this.options.properties["skipped.operations"] === undefined)
+    if (this.config.capture || this.options.properties["skipped.operations"] === undefined)
       this.states.noteTruncated(table);
   }
 
@@ -184,7 +193,7 @@ export class ChangeCapture {
 
   /**
    * Returns the builder of the table's events. Call it again when the columns change.
-   * @throws ConfigError if two columns get the same field name
+   * @throws ConfigError if two columns get the same field name, or a mask cannot hide its column
    */
   table(table: Table): TableEvents {
     const { config } = this;
@@ -196,6 +205,16 @@ export class ChangeCapture {
     const valueFields = table.columns.flatMap((column, index) =>
       this.capturesColumn(table, column.name) ? [{ ...fields[index]!, ...this.mapColumn(table, column) }] : [],
     );
+    for (const { index } of keyFields) {
+      const column = `${name}.${table.columns[index]!.name}`;
+      const remedy = "Choose another key with message.key.columns";
+      if (valueFields.some((field) => field.index === index && field.schema.parameters?.masked))
+        throw new ConfigError(
+          `${column} is masked, but the keys of records would show it. ${remedy}, or remove the mask.`,
+        );
+      if (!this.hasIncludeList("column") && !valueFields.some((field) => field.index === index))
+        this.warnOnce(`${column} is excluded from values, but remains in the keys of records. ${remedy}.`);
+    }
     if (new Set(valueFields.map((field) => field.name)).size < valueFields.length) {
       const key = "field.name.adjustment.mode";
       throw new ConfigError(`Two columns of ${name} get the same field name. Set ${key} to avro_unicode.`, { key });

@@ -20,7 +20,7 @@ const MASK_LENGTH_MAX = 1 << 20;
 
 /**
  * Returns a function that gives a column its schema and its mapping of values, from keys such as `column.mask.with.12.chars`.
- * The first rule that applies to the column wins.
+ * The first rule that applies to the column wins, and a mask that cannot apply is a ConfigError.
  * @throws ConfigError, so that a misspelled key does not leave a column unmasked
  */
 export function columnMappers(
@@ -43,9 +43,9 @@ export function columnMappers(
     for (const { key, mapper } of matching) {
       const mapped = mapper(column);
       if (mapped) return mapped;
-      warn(
-        `${withoutSalt(key)} has no effect on ${name}, which is not text. To hide its values, use column.exclude.list.`,
-      );
+      const problem = `${withoutSalt(key)} has no effect on ${name}, which is not text. To hide its values, use column.exclude.list.`;
+      if (key.startsWith("column.mask.")) throw new ConfigError(problem, { key });
+      warn(problem);
     }
     return { schema: byColumn(name) || byType(`${table}.${column.typeName}`) ? withSourceType(column) : column.schema };
   };

@@ -68,7 +68,8 @@ export const changeCaptureConfig = {
     type: "list",
     values: ["c", "u", "d", "t", "none"],
     default: ["t"],
-    documentation: "The operations that produce no event: create, update, delete and truncate.",
+    documentation:
+      "The operations that produce no event: create, update, delete and truncate. Unless this key is set, truncated rows get delete events.",
   },
   "skip.messages.without.change": {
     type: "boolean",
@@ -194,9 +195,9 @@ export const changeCaptureConfig = {
   "stale.rows.handling.mode": {
     type: "string",
     values: ["report", "snapshot"],
-    default: "report",
+    default: "snapshot",
     documentation:
-      "If a migration has changed rows without events, `report` opens an incident. `snapshot` also repairs the topic and its copies.",
+      "If rows have changed without events, as in a migration or a truncation, `snapshot` writes the events that repair the topic. `report` only opens an incident.",
   },
   "incompatible.schema.handling.mode": {
     type: "string",

@@ -11,13 +11,13 @@ export interface KnownNames {
 
 type Settings = Readonly<Record<string, unknown>>;
 
-/** The keys that exclude or mask data, with their patterns. */
+/** The keys that exclude tables or shorten values, with their patterns. `HiddenColumns` checks those that hide a column. */
 export function protectingKeys(config: Settings, properties: Properties): [key: string, patterns: string[]][] {
-  const lists = ["schema", "database", "table", "column"].map((subject) => `${subject}.exclude.list`);
-  const masks = Object.keys(properties).filter((key) => /^column\.(mask|truncate)\./.test(key));
+  const lists = ["schema", "database", "table"].map((subject) => `${subject}.exclude.list`);
+  const truncations = Object.keys(properties).filter((key) => key.startsWith("column.truncate."));
   return [
     ...lists.map((key): [string, string[]] => [key, patternsOf(config[key] as string[] | undefined)]),
-    ...masks.map((key): [string, string[]] => [withoutSalt(key), patternsOf([properties[key]!])]),
+    ...truncations.map((key): [string, string[]] => [key, patternsOf([properties[key]!])]),
   ].filter(([, patterns]) => patterns.length > 0);
 }
 
@@ -25,7 +25,7 @@ export function withoutSalt(key: string): string {
   return key.replace(/(?<=\.with\.salt\.).*/, "SALT");
 }
 
-/** Returns a warning for each pattern that matches no known name. */
+/** Returns a message for each pattern that matches no known name. */
 export function unmatchedPatterns(keys: readonly [string, string[]][], known: KnownNames): string[] {
   return keys.flatMap(([key, patterns]) => {
     const subject = key.slice(0, key.indexOf("."));

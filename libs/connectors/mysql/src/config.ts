@@ -54,16 +54,15 @@ export const mysqlConfig = {
   "snapshot.locking.mode": {
     type: "string",
     values: ["minimal", "minimal_percona", "minimal_percona_no_table_locks", "extended", "none"],
-    default: "minimal",
     documentation:
       "With `none`, MySQL is not locked when a snapshot starts, and changes made at that moment can appear twice. " +
-      "All other values block writes only until the binlog position is known. MariaDB and captures need no lock.",
+      "All other values block writes only until the binlog position is known. The default is `none` if all tables have keys and the connector repairs its topics. MariaDB and captures need no lock.",
   },
   "snapshot.initial.incremental": {
     type: "boolean",
     default: false,
     documentation:
-      "Whether the first snapshot of a capture is incremental, so that changes arrive meanwhile. " +
+      "Whether the first snapshot is incremental, so that changes arrive meanwhile. " +
       "Its events then have the `source.snapshot` `incremental`, and none is marked as the first or the last.",
   },
   "snapshot.lock.timeout.ms": {
@@ -72,7 +71,7 @@ export const mysqlConfig = {
     min: 0,
     importance: "low",
     documentation:
-      "How long a snapshot waits for its lock before the task restarts. A capture waits that long for a locked table, and then reads it after the others.",
+      "How long a snapshot waits for its lock before the task restarts. It also waits that long for a locked table, and then reads it after the others.",
   },
   "time.precision.mode": { ...changeCaptureConfig["time.precision.mode"], default: "adaptive_time_microseconds" },
   "bigint.unsigned.handling.mode": {
@@ -83,9 +82,10 @@ export const mysqlConfig = {
   },
   "enable.time.adjuster": {
     type: "boolean",
-    default: true,
+    default: false,
     importance: "low",
-    documentation: "Whether the years 0 to 69 in dates become 2000 to 2069, and 70 to 99 become 1970 to 1999.",
+    documentation:
+      "Whether the years 0 to 69 in dates become 2000 to 2069, and 70 to 99 become 1970 to 1999, as in Debezium.",
   },
   "zero.date.handling.mode": {
     type: "string",
@@ -93,7 +93,8 @@ export const mysqlConfig = {
     default: "report",
     importance: "low",
     documentation:
-      "A zero date becomes null, or in a `NOT NULL` column the default or the epoch. `report` also logs a warning or opens an incident.",
+      "With `report`, a date such as `1985-00-00`, or a zero date in a `NOT NULL` column, makes its row a bad record. " +
+      "With `substitute`, it becomes null, the column's default or the epoch, as in Debezium.",
   },
   "include.schema.changes": {
     type: "boolean",

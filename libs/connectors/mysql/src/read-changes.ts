@@ -19,7 +19,7 @@ import { TableChunks } from "./snapshot/table-chunks";
 
 /**
  * Runs the task of the MySQL connector. If the server has purged the binlog at the stored offset, a capture (a connector with
- * `tableTopics`, which keeps its topics equal to its tables) continues at the end and repairs its topics. With
+ * `capture=true`, which keeps its topics equal to its tables) continues at the end and repairs its topics. With
  * snapshot.mode=when_needed, any other connector takes a new snapshot.
  */
 export async function* readChanges(context: ReadContext, connector: Flavor): AsyncGenerator<SourceItem[]> {
@@ -36,7 +36,7 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
     if (offset === undefined) selection.capture.states.noteFirstStart();
     selection.capture.states.list(tables);
     // The worker must know which tables have no key before it creates their topics.
-    for (const id of context.tableTopics ? tables : []) {
+    for (const id of context.config.capture ? tables : []) {
       const definition = await server.catalog.table(id);
       if (definition) selection.table(definition, "binlog");
     }
@@ -51,7 +51,7 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
         );
       yield* readFrom(task, offset);
     } catch (error) {
-      if (error instanceof PositionLostError && context.tableTopics) {
+      if (error instanceof PositionLostError && context.config.capture) {
         context.log.warn(`The tables are compared with their topics, and repaired. ${error.message}`);
         selection.capture.states.repairs!.suspectAll("The capture has missed a part of the database's log");
         return yield* readFrom(task, yield* startWithoutRows(task));

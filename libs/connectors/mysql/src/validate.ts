@@ -1,5 +1,6 @@
 // Tests the connection, the server's settings and the account's privileges. It takes no lock and changes nothing.
 import { ConfigError } from "@moldau/connect";
+import { repairsTopics } from "@moldau/extensions";
 import { dumpBinlog } from "./binlog/dump";
 import { createSelection } from "./capture/selection";
 import { type ConnectorContext, type Flavor, takesSnapshot } from "./config";
@@ -11,7 +12,7 @@ import { endOfBinlog } from "./server/positions";
 import { checkSettings, readSettings } from "./server/server-settings";
 import { unloggedChanges } from "./server/unlogged-changes";
 import { missingSelectPrivilege } from "./snapshot/read-snapshot";
-import { locksForSnapshot, missingLockPrivilege } from "./snapshot/read-view";
+import { missingLockPrivilege, needsLock } from "./snapshot/read-view";
 
 /** Validation must stay quick on a server with thousands of tables. */
 const CHECKED_TABLES_MAX = 100;
@@ -44,8 +45,14 @@ export async function validate(context: ConnectorContext, connector: Flavor): Pr
     if (tables.length === 0) {
       context.log.warn("No table is captured yet. Check the include lists, and the account's SELECT privilege.");
     }
-    for (const warning of await unloggedChanges({ context, connection, settings, selection }, tables))
-      context.log.warn(warning);
+    for (const warning of await unloggedChanges({ connection, settings, selection }, tables)) context.log.warn(warning);
+    // Building a table's events shows whether its masks can apply.
+    for (const id of tables
+      .filter((each) => selection.capture.hiddenColumns.hasHidden(each))
+      .slice(0, CHECKED_TABLES_MAX)) {
+      const definition = await catalog.table(id);
+      if (definition) selection.table(definition, "binlog");
+    }
     if (!takesSnapshot(config)) return;
     for (const table of tables.filter((id) => selection.capture.snapshots(id)).slice(0, CHECKED_TABLES_MAX)) {
       await catalog.holdTable(table).catch((cause: unknown) => {
@@ -53,7 +60,9 @@ export async function validate(context: ConnectorContext, connector: Flavor): Pr
         if (!hasErrno(cause, Errno.noSuchTable)) throw cause;
       });
     }
-    if (settings.flavor === "mysql" && locksForSnapshot(config)) await checkLockPrivilege(connection);
+    const repairs = repairsTopics(context.properties);
+    if (settings.flavor === "mysql" && (await needsLock({ context, catalog, selection }, { repairs })))
+      await checkLockPrivilege(connection);
   } finally {
     connection.close();
   }

@@ -25,6 +25,11 @@ export const postgresConfig = {
   "database.password": { type: "password", importance: "high", documentation: "The password of the role." },
   "database.dbname": { type: "string", required: true, documentation: "The database to capture." },
   ...changeCaptureConfig,
+  "datatype.propagate.source.type": {
+    ...changeCaptureConfig["datatype.propagate.source.type"],
+    // Events would otherwise not distinguish these types from text, whose values compare differently.
+    default: [".*\\.bpchar", ".*\\.citext", ".*\\.inet", ".*\\.cidr"],
+  },
   "schema.include.list": {
     type: "list",
     aliases: ["schema.whitelist"],
@@ -77,9 +82,9 @@ export const postgresConfig = {
   "publication.autocreate.mode": {
     type: "string",
     values: ["all_tables", "filtered", "no_tables", "disabled"],
-    default: "all_tables",
     documentation:
-      "How a missing publication is created. `filtered` publishes the captured tables, and keeps the list up to date.",
+      "How a missing publication is created. `filtered` publishes the captured tables, and keeps the list up to date. " +
+      "The default is `filtered` if a list selects schemas or tables, and otherwise `all_tables`; it changes no publication that you have created.",
   },
   "publish.via.partition.root": {
     type: "boolean",
@@ -119,22 +124,22 @@ export const postgresConfig = {
   "interval.handling.mode": {
     type: "string",
     values: ["numeric", "string"],
-    default: "numeric",
+    default: "string",
     importance: "low",
     documentation:
-      "How intervals are represented: in microseconds, with 30.4375 days to a month, or exactly in ISO 8601.",
+      "How intervals are represented: exactly in ISO 8601, or as in Debezium in microseconds, with 30.4375 days to a month.",
   },
   "varbit.handling.mode": {
     type: "string",
     values: ["bytes", "string"],
-    default: "bytes",
+    default: "string",
     importance: "low",
     documentation: "How `bit varying` columns are represented. Debezium's `bytes` lose the length of each value.",
   },
   "timetz.handling.mode": {
     type: "string",
     values: ["utc", "offset"],
-    default: "utc",
+    default: "offset",
     importance: "low",
     documentation: "Whether `timetz` values are converted to UTC, as in Debezium, or keep their offsets.",
   },
@@ -148,9 +153,8 @@ export const postgresConfig = {
   },
   "include.unknown.datatypes": {
     type: "boolean",
-    default: false,
-    documentation:
-      "Whether columns of other types are included, as the bytes of their text. Leaving one out is an incident unless this key is set.",
+    default: true,
+    documentation: "Whether columns of other types are included, as the bytes of their text. Debezium leaves them out.",
   },
   "unavailable.value.handling.mode": {
     type: "string",

@@ -6,9 +6,10 @@ import {
   listOf,
   type Publication,
   publicationDenied,
+  publicationMode,
   publicationStatement,
 } from "./catalog/publication";
-import { publicationWarnings, unmatchedPatterns } from "./catalog/publication-review";
+import { publicationWarnings, checkPatterns } from "./catalog/publication-review";
 import { checkServer } from "./catalog/server";
 import { findSlot, slotConflict } from "./catalog/slot";
 import { type ListedTable, listTables } from "./catalog/tables";
@@ -16,6 +17,10 @@ import { usableIndexes } from "./catalog/unique-identities";
 import type { PostgresConfig } from "./config";
 import { Connection } from "./connection/connection";
 import { createScope } from "./events/capture";
+import { describeScan } from "./snapshot/table-scan";
+
+/** Validation must stay quick on a server with thousands of tables. */
+const CHECKED_TABLES_MAX = 100;
 
 /** Tests everything that a task needs from the server, and changes nothing. @throws ConfigError */
 export async function validate(context: Context<PostgresConfig>): Promise<void> {
@@ -50,7 +55,8 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
           publication,
           all.filter(({ oid }) => !foreign.has(oid)),
         );
-        if (statement && !(await mayPublish(connection, config, tables))) throw publicationDenied(statement);
+        if (statement && !(await mayPublish(connection, config, { tables, publication })))
+          throw publicationDenied(statement);
 
         // A conflict is only a warning, because a configuration is validated while the connector that it replaces still runs.
         const conflict = await slotConflict(connection, config);
@@ -60,7 +66,10 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
         for (const warning of publicationWarnings(scope, { ...expected, tableOids }, all)) log.warn(warning);
       }
 
-      for (const warning of await unmatchedPatterns(scope, connection, { all, publication })) log.warn(warning);
+      for (const warning of await checkPatterns(scope, connection, { all, publication })) log.warn(warning);
+      // Building a table's events shows whether its masks can apply.
+      for (const table of tables.filter((each) => capture.hiddenColumns.hasHidden(each)).slice(0, CHECKED_TABLES_MAX))
+        await connection.unlessLocked(() => describeScan(scope, connection, table));
       const unreadable = tables.filter(
         (table) => capture.snapshots(table) && !capture.snapshotOverride(table) && !table.isReadable,
       );
@@ -87,18 +96,20 @@ async function omittedForeignTables(
   { captured, publication }: { captured: readonly ListedTable[]; publication: Publication | undefined },
 ): Promise<Set<number>> {
   const choosesTables =
-    config.capture && config["publication.autocreate.mode"] === "filtered" && !config["table.include.list"]?.length;
+    config.capture && publicationMode(config, publication) === "filtered" && !config["table.include.list"]?.length;
   const published = new Set(publication?.tableOids);
   const foreign = captured.filter(({ oid, isOwned }) => !isOwned && !published.has(oid));
   const areOmitted =
-    choosesTables && foreign.length < captured.length && !(await mayPublish(connection, config, foreign));
+    choosesTables &&
+    foreign.length < captured.length &&
+    !(await mayPublish(connection, config, { tables: foreign, publication }));
   return new Set(areOmitted ? foreign.map(({ oid }) => oid) : []);
 }
 
 async function mayPublish(
   connection: Connection,
   config: PostgresConfig,
-  tables: readonly ListedTable[],
+  { tables, publication }: { tables: readonly ListedTable[]; publication: Publication | undefined },
 ): Promise<boolean> {
   // Hosted services give some permissions of a superuser to the members of a role such as rds_superuser.
   const [role] = await connection.query<{ isSuperuser: boolean; mayCreate: boolean }>(
@@ -108,7 +119,7 @@ async function mayPublish(
          has_database_privilege(current_database(), 'CREATE')) AS "mayCreate"`,
     [config["publication.name"]],
   );
-  const mode = config["publication.autocreate.mode"];
+  const mode = publicationMode(config, publication);
   if (role!.isSuperuser) return true;
   if (!role!.mayCreate) return false;
   return mode === "no_tables" || (mode === "filtered" && tables.every(({ isOwned }) => isOwned));

@@ -59,6 +59,24 @@ export function rejectedByCapture(config: Keys): string[] {
   ];
 }
 
+/**
+ * Whether a change capture connector repairs its topics. It does unless a key leaves rows out on purpose, or hides from the
+ * worker which row a record stands for.
+ */
+export function repairsTopics(config: Keys): boolean {
+  if (isCapture(config)) return true;
+  const valueOf = (key: string): string => config[key]?.trim().toLowerCase() ?? "";
+  return (
+    rejectedByCapture(config).every(
+      (key) => key === "slot.drop.on.stop" || /extractnewrecordstate$/.test(valueOf(key)),
+    ) &&
+    ["", "initial", "always", "when_needed"].includes(valueOf("snapshot.mode")) &&
+    !/\b[cu]\b/.test(valueOf("skipped.operations")) &&
+    valueOf("errors.tolerance") !== "all" &&
+    valueOf("stale.rows.handling.mode") !== "report"
+  );
+}
+
 /** This header is on the events with which a capture deletes the rows under a primary key that their table no longer has. */
 export const REPLACED_KEY_HEADER = "__moldau.replaced.key";
 

@@ -12,11 +12,13 @@ const FORMER_DEFAULTS: readonly { readonly classes: RegExp; keys(config: Keys): 
       "interval.handling.mode": "numeric",
       "varbit.handling.mode": "bytes",
       "timetz.handling.mode": "utc",
+      "include.unknown.datatypes": "false",
+      "datatype.propagate.source.type": "",
     }),
   },
   {
     classes: /(^|\.)(MySql|MariaDb)(Connector)?$/,
-    keys: () => ({ "bigint.unsigned.handling.mode": "long", "enable.time.adjuster": "true" }),
+    keys: () => ({ "enable.time.adjuster": "true", "zero.date.handling.mode": "substitute" }),
   },
 ];
 

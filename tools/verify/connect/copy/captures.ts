@@ -24,6 +24,7 @@ export function captureTests(site: Site): void {
       "key.converter": "AvroConverter",
       "value.converter": "AvroConverter",
       "incompatible.schema.handling.mode": "relax",
+      "stale.rows.handling.mode": "report",
     });
     const untilUsersAre = (users: string) =>
       until(
@@ -58,11 +59,6 @@ export function captureTests(site: Site): void {
       );
     }
     await untilUsersAre("IN_SYNC");
-
-    await from.query(`CREATE TABLE notes (id int PRIMARY KEY, lsn pg_lsn GENERATED ALWAYS AS ('0/0'::pg_lsn + id) STORED);
-      CREATE TABLE marks (id int PRIMARY KEY, lsn pg_lsn); INSERT INTO notes VALUES (1); INSERT INTO marks VALUES (1, '0/1')`);
-    await until("a column without a mapping is an incident", async () => (await incidentsOf("app")).length > 0, WAIT);
-    assert.deepEqual(await incidentsOf("app"), ["omitted-columns:public.marks"]);
   });
 
   test("a capture is created, changed, declared in SQL and removed", async () => {

@@ -8,7 +8,8 @@ import { type Keys, sinkOffset, type Worker } from "./worker";
 const FAMILY = `CREATE TABLE p (id int PRIMARY KEY);
   CREATE TABLE t (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES p (id) ON DELETE CASCADE);
   INSERT INTO p VALUES (1), (2), (3); INSERT INTO t VALUES (1, 1), (2, 2), (3, 3)`;
-const CASCADES = { "provide.cascade.metadata": true };
+const REPORTS = { "stale.rows.handling.mode": "report" };
+const CASCADES = { ...REPORTS, "provide.cascade.metadata": true };
 
 export function mysqlIncidents(worker: Worker): void {
   let mariadb: MysqlServer;
@@ -94,22 +95,32 @@ export function mysqlIncidents(worker: Worker): void {
   test("a zero date in a column that cannot be null", async () => {
     const sql = "CREATE TABLE t (id int PRIMARY KEY, due date NOT NULL); INSERT INTO t VALUES (1, '0000-00-00')";
     await using db = await scene("zero", sql);
+    await assert.rejects(async () => {
+      await db.capture();
+      await until("the task fails", async () => !(await worker.api.healthyStatus(db.source)));
+    }, /zero\.date\.handling\.mode to substitute/);
+    await worker.api.call("DELETE", `/connectors/${db.source}`);
+    await db.capture({ "zero.date.handling.mode": "substitute" });
+    await db.copy();
+    await db.untilCopied("due", ["1970-01-01"]);
+  });
+
+  test("a cascade and a truncation get delete events", async () => {
+    await using db = await scene("repaired", FAMILY);
     await db.capture();
     await db.copy();
-    await remedied("zero-dates", worker.incidentsOf(db.source), async () => {
-      await db.query("UPDATE t SET due = '2026-03-04'");
-      await db.untilCopied("due", ["2026-03-04"]);
-      await db.capture({ "zero.date.handling.mode": "substitute" });
-      await worker.acknowledge(db.source, "zero-dates");
-      await db.query("INSERT INTO t VALUES (2, '0000-00-00')");
-      await db.untilCopied("due", ["2026-03-04", "1970-01-01"]);
-    });
+    await db.untilCopied("id", ["1", "2", "3"]);
+    await db.query("DELETE FROM p WHERE id = 1");
+    await db.untilCopied("id", ["2", "3"]);
+    await db.query("TRUNCATE t; INSERT INTO t VALUES (4, 2)");
+    await db.untilCopied("id", ["4"]);
+    await until("no incident is open", async () => (await worker.incidentsOf(db.source)()).length === 0);
   });
 
   test("a cascade without events", async () => {
     await using db = await scene("unlogged", FAMILY);
     const routed = oneTopic("unlogged.unlogged.all");
-    await db.capture(routed);
+    await db.capture({ ...routed, ...REPORTS });
     await db.copy();
     await db.untilCopied("id", ["1", "2", "3"]);
     await db.query("DELETE FROM p WHERE id = 1");

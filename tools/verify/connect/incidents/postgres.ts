@@ -113,11 +113,52 @@ export function postgresIncidents(worker: Worker): void {
     });
   });
 
-  test("a truncation without an event", async () => {
+  const FLATTENED = {
+    transforms: "rows",
+    "transforms.rows.type": "io.debezium.transforms.ExtractNewRecordState",
+    "transforms.rows.delete.tombstone.handling.mode": "tombstone",
+  };
+
+  test.each([
+    ["events", {}],
+    ["rows", FLATTENED],
+  ])("a truncation and a migration are repaired in a topic of %s", async (name, keys) => {
+    await using db = await scene(name, `${tables("n int")} INSERT INTO t VALUES (1, 1), (2, 2)`);
+    await db.capture(keys);
+    await db.copy({ "delete.enabled": true });
+    await db.untilCopied("n", ["1", "2"]);
+    await db.query("TRUNCATE t; INSERT INTO t VALUES (2, 20), (3, 30)");
+    await db.untilCopied("n", ["20", "30"]);
+    await db.query("ALTER TABLE t ALTER n TYPE int USING n + 1");
+    await db.untilCopied("n", ["21", "31"]);
+    await until("no incident is open", async () => (await worker.incidentsOf(db.source)()).length === 0);
+  });
+
+  test("a truncation deletes no row of another connector in the same topic", async () => {
+    await using db = await scene("shard1", `${tables("n int")} INSERT INTO t VALUES (1)`);
+    await using other = await scene("shard2", `${tables("n int")} INSERT INTO t VALUES (2)`);
+    await db.capture();
+    await other.capture({ "topic.prefix": "shard1" });
+    await db.copy({ "delete.enabled": true });
+    await db.untilCopied("id", ["1", "2"]);
+    await until("both connectors have declared the topic", async () => {
+      const { workloads } = (await worker.admin.describeWorkloads())!;
+      return workloads.filter(({ outputs }) => outputs.includes("shard1.public.t")).length === 2;
+    });
+    await db.query("TRUNCATE t");
+    await remedied("surplus-rows", worker.incidentsOf(db.source), async () => {
+      await db.query("DELETE FROM copy.t WHERE id = 1; INSERT INTO t VALUES (3)");
+      await worker.acknowledge(db.source, "surplus-rows");
+    });
+    await db.untilCopied("id", ["2", "3"]);
+  });
+
+  test("a truncation of rows whose events have expired", async () => {
     await using db = await scene("surplus", `${tables("n int")} INSERT INTO t VALUES (1)`);
     await db.capture();
     await db.copy();
     await db.untilCopied("id", ["1"]);
+    await worker.admin.deleteRecords([{ topic: "surplus.public.t", partition: 0, beforeOffset: 1 }]);
     await db.query("TRUNCATE t");
     await remedied("surplus-rows", worker.incidentsOf(db.source), async () => {
       await db.query("DELETE FROM copy.t");
@@ -134,13 +175,8 @@ export function postgresIncidents(worker: Worker): void {
       await assert.rejects(db.query("UPDATE log SET id = 1"));
       await db.query("ALTER TABLE log ADD PRIMARY KEY (id); UPDATE log SET id = 1");
     });
-    await remedied("omitted-columns", worker.incidentsOf(db.source), async () => {
-      await db.capture({ "include.unknown.datatypes": true });
-      await worker.api.call("POST", `/connectors/${db.source}/snapshot`, { tables: ["public.t"] });
-      await worker.acknowledge(db.source, "omitted-columns");
-      await db.copy();
-      await db.untilCopied("(lsn IS NOT NULL)", ["true"]);
-    });
+    await db.copy();
+    await db.untilCopied("(lsn IS NOT NULL)", ["true"]);
   });
 
   test("a slot that was dropped", async () => {
@@ -195,7 +231,7 @@ export function postgresIncidents(worker: Worker): void {
       "detached",
       `${partitioned("public")} ${partitioned("copy")} INSERT INTO t VALUES (1)`,
     );
-    await db.capture({ "publish.via.partition.root": true, "stale.rows.handling.mode": "snapshot" });
+    await db.capture({ "publish.via.partition.root": true });
     await db.copy({
       topics: "detached.public.t,detached.public.t_1",
       "table.name.format": "copy.${source.table}",

@@ -84,5 +84,5 @@ export async function compareTopic(table: TableReader, all: readonly SourceRecor
       written.delete(formatJson(record.key));
     }
   }
-  return { stale, surplus: written.size, isOrdered: true };
+  return { stale, surplus: written.size };
 }

@@ -88,7 +88,7 @@ export class Scenario {
       ...orDefault<Config>({ "skipped.operations": "none", "incremental.snapshot.chunk.size": 4 }, {}),
       ...(this.isCapture && { capture: true }),
       ...(this.isViaRoot && { "publish.via.partition.root": true }),
-      ...(this.setting === "filtered" && { "publication.autocreate.mode": "filtered" }),
+      ...(this.setting === "all_tables" && { "publication.autocreate.mode": "all_tables" }),
     };
     const isExactlyOnce = orDefault(!dice.oneIn(3), false);
     this.task = new CaptureTask(this.sourceOf(release ?? subject), this.config, isExactlyOnce);

@@ -59,7 +59,8 @@ export async function checkAccess(server: MysqlServer, certificates: string): Pr
   await fails({}, /may not read access\.t\. Grant it SELECT/);
   await server.query(`GRANT SELECT ON access.* TO ${account}`);
   if (server.flavor === "mysql") {
-    await fails({}, /Grant it RELOAD .* or LOCK TABLES/);
+    await start({});
+    await fails({ "snapshot.locking.mode": "minimal" }, /Grant it RELOAD .* or LOCK TABLES/);
     await reads({ "snapshot.locking.mode": "none" });
     await server.query(`GRANT LOCK TABLES ON access.* TO ${account}`);
   }

@@ -1,4 +1,5 @@
 // The tables and changes that both Debezium and Moldau capture.
+import { formerDefaultsOf } from "@moldau/extensions";
 import type { Flavor, MysqlServer } from "../../../support/connect/mysql-server";
 
 export type Sample = readonly [type: string, ...values: string[]];
@@ -150,10 +151,13 @@ export function changes(flavor: Flavor): string[] {
   ];
 }
 
+const DEBEZIUM_DEFAULTS = formerDefaultsOf({ "connector.class": "MySqlConnector" });
+
 /** The configurations that are compared, besides the connection. */
 export const variants = {
-  defaults: {},
+  defaults: DEBEZIUM_DEFAULTS,
   options: {
+    ...DEBEZIUM_DEFAULTS,
     "table.exclude.list": "test.durations",
     "decimal.handling.mode": "string",
     "time.precision.mode": "connect",

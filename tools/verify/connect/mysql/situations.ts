@@ -186,7 +186,7 @@ export async function checkMinimalMetadata(server: MysqlServer): Promise<string>
       'c t {"id":1,"a":5,"body":"x"}',
       'c t {"id":2,"body":"y","b":6}',
     ]);
-    assert.match(warnings.join("\n"), /binlog-ignore-db.*: unlogged\.\n.*cascading.*cases\.child/);
+    assert.match(warnings.join("\n"), /binlog-ignore-db.*: unlogged\./);
     await assert.rejects(
       readSome(server, 2, { offsets: offsets.slice(0, 1) }),
       /columns that cases\.t had .* are unknown/,
@@ -213,18 +213,10 @@ export async function checkIncidents(server: MysqlServer): Promise<string> {
     "UPDATE t SET due = NULL",
   ]);
   assert.equal(await incidentsOf(2), "");
-  await run(server, [
-    "USE cases",
-    "INSERT INTO child VALUES (1)",
-    "UPDATE IGNORE t SET day = '0000-00-00'",
-    "DELETE FROM t",
-  ]);
-  assert.match(await incidentsOf(5), /^cases\.t\.day has zero dates.*\n.*action on cases\.child.*$/);
-  assert.equal(
-    await incidentsOf(5, { "zero.date.handling.mode": "substitute", "provide.cascade.metadata": false }),
-    "",
-  );
-  return "a replaced zero date and a cascade, unless they were chosen";
+  await run(server, ["USE cases", "INSERT INTO child VALUES (1)", "UPDATE t SET day = '2024-01-02'", "DELETE FROM t"]);
+  assert.match(await incidentsOf(5), /^.*action on cases\.child.*$/);
+  assert.equal(await incidentsOf(5, { "provide.cascade.metadata": false }), "");
+  return "a cascade that is not repaired, unless that was chosen";
 }
 
 export async function checkNullableZeroDates(server: MysqlServer): Promise<string> {
@@ -234,12 +226,18 @@ export async function checkNullableZeroDates(server: MysqlServer): Promise<strin
     "INSERT IGNORE INTO t VALUES (1, '0000-00-00'), (2, '0000-00-00'), (3, '1985-00-00')",
   ]);
   const warnings: string[] = [];
-  await readSome(server, 3, { offsets, warnings });
-  assert.match(
-    warnings.join("\n"),
-    /^cases\.t\.born has zero dates.*substitute\.\n.*month or day is zero.*incident\.$/,
+  await assert.rejects(readSome(server, 3, { offsets }), /cases\.t\.born .* month or the day is zero/);
+  const [changes] = await readSome(server, 3, {
+    offsets,
+    warnings,
+    config: { "zero.date.handling.mode": "substitute" },
+  });
+  assert.deepEqual(
+    changes,
+    [1, 2, 3].map((id) => `c t {"id":${id},"born":null}`),
   );
-  return "a zero date is one warning, and a partial date is an incident";
+  assert.match(warnings.join("\n"), /^cases\.t\.born has zero or partial dates.*$/);
+  return "a zero date is null, and a partial date is rejected unless it may be replaced";
 }
 
 export async function checkRepeatedRows(server: MysqlServer): Promise<string> {

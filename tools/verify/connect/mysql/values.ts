@@ -79,7 +79,11 @@ export async function checkValues(server: MysqlServer): Promise<string> {
   const tables = Object.entries({ ...samplesOf(server.flavor), edges: edgeSamples(server.flavor) });
   const inserts = (firstId: number): string[] => tables.map(([name, samples]) => insertSamples(name, samples, firstId));
   await createDatabase(server, "vals", [...tables.map(([name, samples]) => createTable(name, samples)), ...inserts(1)]);
-  const config = { "bigint.unsigned.handling.mode": "precise", "decimal.handling.mode": "string" };
+  const config = {
+    "bigint.unsigned.handling.mode": "precise",
+    "decimal.handling.mode": "string",
+    "zero.date.handling.mode": "substitute",
+  };
   return withLocal(server, "vals", { config }, async (task) => {
     const snapshot = await takeRecords(task, 3 * tables.length);
     const { on, off } = COMPRESSION[server.flavor];

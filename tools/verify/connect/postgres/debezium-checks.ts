@@ -1,5 +1,6 @@
 // Runs Debezium in a Java worker beside the connector in Moldau's worker, on the same database.
 import assert from "node:assert/strict";
+import { formerDefaultsOf } from "@moldau/extensions";
 import { type LocalCluster, startLocalCluster, until } from "../../../support/cluster";
 import { compareEvents } from "../../../support/connect/compare-events";
 import type { ConnectApi } from "../../../support/connect/connect-api";
@@ -72,6 +73,8 @@ async function compareVariants({ server, cluster, apis }: Bench): Promise<string
       const topic = await followTopic(cluster.bootstrap, name);
       await api.put(name, {
         ...config,
+        // What a connector of an earlier release gets must give it Debezium's events.
+        ...(api === apis.moldau && { ...formerDefaultsOf(config), "publication.autocreate.mode": "all_tables" }),
         ...keys,
         ...routeTo(name),
         "topic.prefix": variant,

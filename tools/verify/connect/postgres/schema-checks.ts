@@ -1,5 +1,7 @@
 // Tables and publications for which the server sends less than a copy needs.
 import assert from "node:assert/strict";
+import { testSource } from "@moldau/connect";
+import { postgresConnector } from "@moldau/connectors-postgres";
 import { RunningTask } from "./running-task";
 import { type Check, prepare } from "./setup";
 
@@ -32,7 +34,7 @@ export const schemaChecks: Record<string, Check> = {
       assert.match(task.log.join("\n"), warning);
   },
 
-  async "exclusions and masks cover partitions, and are reported if they have no effect"(server) {
+  async "exclusions and masks cover partitions, and fail if they have no effect"(server) {
     const { config, sql } = await prepare(
       server,
       `CREATE TABLE pay (id int PRIMARY KEY, card text, name text) PARTITION BY LIST (id); CREATE TABLE pay_1 PARTITION OF pay FOR VALUES IN (1);
@@ -41,22 +43,25 @@ export const schemaChecks: Record<string, Check> = {
     );
     const keys = {
       "table.exclude.list": "public.audit",
-      "column.exclude.list": "public.pay.card,pay.name",
-      "column.mask.with.1.chars": "public.pay.(name|id)",
+      "column.exclude.list": "public.pay.card",
+      "column.mask.with.1.chars": "public.pay.name",
     };
+    const validate = (own: Record<string, string>) => testSource(postgresConnector, { config: { ...config, ...own } });
+    await assert.rejects(validate({ "column.exclude.list": "pay.name" }), /pay\.name in \S+ matches no column/);
+    await assert.rejects(validate({ "column.mask.with.1.chars": ".*id" }), /no effect on public\.\w+\.id/);
     const task = await RunningTask.start({ config: { ...config, ...keys } });
     await task.untilEvents(1);
     await sql(
       "INSERT INTO audit VALUES (2); CREATE TABLE pay_2 PARTITION OF pay DEFAULT; INSERT INTO pay VALUES (2, 'c', 'n'); DROP TABLE pay_2",
     );
     await task.untilEvents(2);
+    await sql("ALTER TABLE pay RENAME card TO pan; UPDATE pay SET name = 'm'");
+    await assert.rejects(task.untilEvents(3), /pay_1\.pan may have the values of public\.pay_1\.card/);
     await task.stop();
     assert.deepEqual(
       task.records.map(({ value }) => (value as { after: unknown }).after),
       [1, 2].map((id) => ({ id, name: "*" })),
     );
-    assert.deepEqual([...new Set(task.log.join("\n").match(/\S+(?= in \S+ matches no)/g))], ["pay.name"]);
-    assert.match(task.log.join("\n"), /no effect on public\.pay_1\.id/);
   },
 
   async "a mask applies to a large value that is read again, and not to its placeholder"(server) {
@@ -77,6 +82,26 @@ export const schemaChecks: Record<string, Check> = {
         { id: 3, body: "xxx" },
       ],
     );
+  },
+
+  async "by default, a connector publishes only its tables, and changes only a publication that it has created"(
+    server,
+  ) {
+    const { config, sql } = await prepare(
+      server,
+      `CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int PRIMARY KEY); CREATE TABLE keyless (n int);
+       INSERT INTO a VALUES (1); CREATE PUBLICATION given FOR TABLE a`,
+    );
+    const publishedBy = async (publication: string, tables: string): Promise<string> => {
+      const own = { "publication.name": publication, "slot.name": publication, "table.include.list": tables };
+      await (await RunningTask.start({ config: { ...config, ...own } })).stop();
+      const rows = await sql(`SELECT tablename FROM pg_publication_tables WHERE pubname = '${publication}' ORDER BY 1`);
+      return rows.flatMap((row) => Object.values(row)).join();
+    };
+    assert.equal(await publishedBy("own", "public.a"), "a");
+    await sql("UPDATE keyless SET n = 1");
+    assert.equal(await publishedBy("own", "public.(a|b)"), "a,b");
+    assert.equal(await publishedBy("given", "public.(a|b)"), "a");
   },
 
   async "a filtered publication receives a new table, and must not be dropped"(server) {

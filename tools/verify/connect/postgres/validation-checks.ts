@@ -43,7 +43,8 @@ export const validationChecks: Record<string, Check> = {
       await testSource(postgresConnector, { config: { ...config, ...own }, onLog: (_, line) => lines.push(line) });
       return lines.join("\n");
     };
-    assert.match(await warningsOf({ "table.include.list": "t" }), /No table matches.*rejects UPDATE.*public.keyless/s);
+    assert.match(await warningsOf({}), /rejects UPDATE.*public.keyless/);
+    assert.match(await warningsOf({ "table.include.list": "t" }), /^No table matches[^\n]*$/);
 
     const filtered = { "publication.autocreate.mode": "filtered", "table.include.list": "public.t" };
     const task = await RunningTask.start({ config: { ...config, ...filtered } });

@@ -12,18 +12,13 @@ const SEED = Number(process.env.SEED ?? 1);
 const COLUMNS_PER_TABLE = Number(process.env.COLUMNS_PER_TABLE ?? 3);
 const BRIEF_PAIRS = 12;
 
-export async function checkPairs(
-  site: Site,
-  name: string,
-  servers: Record<"source" | "target", Server>,
-  words: string[] = [],
-) {
+export async function checkPairs(site: Site, name: string, servers: Record<"source" | "target", Server>) {
   const [from, to] = [await place(servers.source, name), await place(servers.target, `${name}_copy`)];
   const { family } = from;
   const pairsMax = includesLong ? Infinity : BRIEF_PAIRS;
   const tables = drawTables({ family, random: new SeededRandom(SEED), columnsPerTable: COLUMNS_PER_TABLE, pairsMax });
   await from.query([PRELUDE[family], ...tables.map(({ creation }) => creation)].join(";"));
-  await site.copy(0, from.url, to.url, "--name", name, "--no-wait", ...words);
+  await site.copy(0, from.url, to.url, "--name", name, "--no-wait");
   const countsOf = async (each: typeof from) =>
     Object.fromEntries(Object.entries(await each.contents()).map(([table, { rows }]) => [table, rows.length]));
   const counts = await countsOf(from);
@@ -33,7 +28,7 @@ export async function checkPairs(
     for (const { direct, explicit } of migrations) await from.query(direct).catch(() => from.query(explicit));
     if (write) await from.query(write);
   }
-  const hasSourceTypes = family === to.family && (family === "postgresql" || words.includes("--exact-schema"));
+  const hasSourceTypes = family === to.family;
   const expected = hasSourceTypes ? await from.contents() : await contentsOfNewCopy(site, from, servers.target);
   await untilFollowed(site, { name, expected, copy: to }, { ignoresPadding: family !== to.family });
   await remove(site, name);

@@ -161,11 +161,11 @@ export function rebuildTests(site: Site): void {
     await remove(site, "odd");
   });
 
-  test("a copy with the exact schema keeps the error value of an enum", async () => {
+  test("a copy keeps the error value of an enum", async () => {
     const [from, to] = [await place(site.mariadb, "lax"), await place(site.mariadb, "lax_copy")];
     await from.query(`CREATE TABLE t (id int PRIMARY KEY, e enum('a', 'b'), labelled enum('a', ''), v int);
       INSERT IGNORE INTO t VALUES (1, 'a', '', 1), (2, 'unknown', 'a', 2), (3, NULL, NULL, 3), (4, 'b', '', 4)`);
-    await site.copy(0, from.url, to.url, "--name", "lax", "--exact-schema");
+    await site.copy(0, from.url, to.url, "--name", "lax");
     await from.query("UPDATE IGNORE t SET e = 'unknown' WHERE id = 1; ALTER TABLE t MODIFY v varchar(9)");
     await untilFollowed(site, { name: "lax", expected: await from.contents(), copy: to });
     await untilEqual(from, to, "SELECT id, e + 0 AS e, labelled + 0 AS labelled FROM t ORDER BY id");
@@ -194,14 +194,14 @@ export function rebuildTests(site: Site): void {
   });
 
   for (const kind of ["postgres", "mariadb"] as const)
-    test(`in ${kind}, dropped columns stay, unless the copy has the exact schema`, async () => {
+    test(`in ${kind}, dropped columns go, unless the copy is an archive`, async () => {
       const from = await place(site[kind], "dropped");
       const [keeping, exact] = [await place(site[kind], "dropped_kept"), await place(site[kind], "dropped_exact")];
       await from.query(`CREATE TABLE busy (id int PRIMARY KEY, a int NOT NULL, b int); INSERT INTO busy VALUES (1, 2, 3);
         CREATE TABLE idle (id int PRIMARY KEY, a int); INSERT INTO idle VALUES (1, 2); CREATE TABLE unused (id int PRIMARY KEY, a int)`);
       await Promise.all([
-        site.copy(0, from.url, keeping.url, "--name", `keeping-${kind}`),
-        site.copy(0, from.url, exact.url, "--name", `exact-${kind}`, "--exact-schema"),
+        site.copy(0, from.url, keeping.url, "--name", `keeping-${kind}`, "--sink-config", "exact.schema.enabled=false"),
+        site.copy(0, from.url, exact.url, "--name", `exact-${kind}`),
       ]);
       await exact.query("ALTER TABLE idle ADD note int DEFAULT 7");
       for (const table of ["busy", "idle", "unused"]) await from.query(`ALTER TABLE ${table} DROP a`);
@@ -218,13 +218,35 @@ export function rebuildTests(site: Site): void {
       for (const name of [`keeping-${kind}`, `exact-${kind}`]) await untilQuiet(name).then(() => remove(site, name));
     });
 
+  test("verification fails while the copy has a column that its source has dropped", async () => {
+    const [from, to] = [await place(site.postgres, "cards"), await place(site.postgres, "cards_copy")];
+    await from.query("CREATE TABLE t (id int PRIMARY KEY, card text); INSERT INTO t VALUES (1, '4111')");
+    await site.copy(0, from.url, to.url, "--name", "cards");
+    await to.query("ALTER TABLE t ADD note text; CREATE VIEW numbers AS SELECT card FROM t");
+    await from.query("ALTER TABLE t DROP card");
+    const words = ["connect", "verify", "cards-source", "public.t", "--sink", "cards-sink", "--url", site.url];
+    assert.match(await moldau(1, ...words), /has these columns: note\..*the source has dropped: card\./s);
+    await to.query("DROP VIEW numbers; ALTER TABLE t DROP card");
+    await moldau(0, ...words);
+    await remove(site, "cards");
+  });
+
   test("a long key is widened, and a table that the target cannot hold stops no other", async () => {
     const [from, to] = [await place(site.mariadb, "wide"), await place(site.mariadb, "wide_copy")];
     const columns = Array.from({ length: 450 }, (_, index) => `c${index} varchar(2)`);
     await from.query(`CREATE TABLE t (id int PRIMARY KEY); CREATE TABLE pages (url varchar(512) PRIMARY KEY);
       CREATE TABLE codes (code varchar(2000) CHARACTER SET latin1 PRIMARY KEY); CREATE TABLE survey (id int PRIMARY KEY, ${columns.join()});
       INSERT INTO survey (id) VALUES (1); INSERT INTO codes VALUES (repeat('x', 1500)); INSERT INTO pages VALUES (repeat('x', 500))`);
-    await site.copy(0, from.url, to.url, "--name", "wide", "--no-wait");
+    await site.copy(
+      0,
+      from.url,
+      to.url,
+      "--name",
+      "wide",
+      "--no-wait",
+      "--source-config",
+      "column.propagate.source.type=",
+    );
     await untilEqual(from, to, "SELECT * FROM pages");
     await from.query("INSERT INTO survey (id) VALUES (2); INSERT INTO t VALUES (1)");
     await untilEqual(from, to, "SELECT * FROM t");

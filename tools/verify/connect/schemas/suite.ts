@@ -32,18 +32,17 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
     }
   });
   describe("pairs", () => {
-    const add = (source: keyof typeof servers, target: keyof typeof servers, ...words: string[]) =>
-      test([`${source} to ${target}`, ...words].join(" "), async () => {
+    const add = (source: keyof typeof servers, target: keyof typeof servers) =>
+      test(`${source} to ${target}`, async () => {
         const pair = { source: await servers[source](), target: await servers[target]() };
-        await checkPairs(site, `${source}2${target}${words.length}`, pair, words);
+        await checkPairs(site, `${source}2${target}`, pair);
       });
     add("postgresql", "postgresql");
     add("mariadb", "mariadb");
     if (!includesLong) return;
     add("postgresql", "mariadb");
     add("mariadb", "postgresql");
-    add("mariadb", "mariadb", "--exact-schema");
-    if (findMysql("mysql")) add("mysql", "mysql", "--exact-schema");
+    if (findMysql("mysql")) add("mysql", "mysql");
   });
   if (includesLong)
     describeUnless(missingApplications())("applications", () => {

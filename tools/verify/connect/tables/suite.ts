@@ -172,6 +172,7 @@ for (const name of ["postgresql", "mysql"] as const) {
         "connector.class": isPostgres ? "PostgresConnector" : "MySqlConnector",
         "topic.prefix": `${name}-other`,
         "table.include.list": `${namespace}.u`,
+        ...(!isPostgres && { "enable.time.adjuster": true }),
         "skipped.operations": "none",
         "topic.creation.default.partitions": 2,
         "topic.creation.default.replication.factor": 1,

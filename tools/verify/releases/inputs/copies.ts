@@ -135,13 +135,15 @@ class Copies implements Rounds {
   }
 
   private async wordsOf(site: Site, { name, settings }: Copy): Promise<string[]> {
-    const { databases } = this.context;
+    const { databases, isBrief } = this.context;
     const [source, target] = [await databases.open(site, SOURCE), await databases.open(site, name)];
     const credentials: Setting[] = [
       { connector: "source", key: "producer.override.sasl.jaas.config", value: jaasConfigOf(USER) },
       { connector: "sink", key: "consumer.override.sasl.jaas.config", value: jaasConfigOf(USER) },
     ];
-    const flags = [...credentials, ...settings].flatMap(({ connector, key, value }) => [
+    // The long form drops columns, and the changelog asks for this key if a copy is to keep them.
+    const kept: Setting[] = isBrief ? [] : [{ connector: "sink", key: "exact.schema.enabled", value: "false" }];
+    const flags = [...credentials, ...kept, ...settings].flatMap(({ connector, key, value }) => [
       `--${connector}-config`,
       `${key}=${value}`,
     ]);
@@ -179,7 +181,7 @@ async function readTarget(target: Database): Promise<object> {
 }
 
 /** A restart may repeat events, and the time of a repair is not fixed, so these are the distinct events other than repairs. */
-async function readEvents(site: Site, topic: string): Promise<object> {
+export async function readEvents(site: Site, topic: string): Promise<object> {
   const [events, fields] = [new Set<string>(), new Set<string>()];
   const parse = (bytes: Uint8Array | null) => JSON.parse(bytes ? Buffer.from(bytes).toString() : "{}") as Envelope;
   for (const record of await readCommitted(site.admin, topic)) {

@@ -63,6 +63,10 @@ export class Site implements Side {
     return this.installation.state;
   }
 
+  get tree(): Tree {
+    return this.installation.tree;
+  }
+
   get admin(): Admin {
     return (this.adminClient ??= createAdmin(this.clientOptions()));
   }

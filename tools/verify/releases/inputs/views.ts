@@ -1,7 +1,9 @@
 // Captured tables of PostgreSQL, and the views of a release's model test over them.
 import { SeededRandom } from "@moldau/base";
+import { formerDefaultsOf } from "@moldau/extensions";
 import type * as Generator from "../../sql/model/views/workload";
 import { loadTools } from "../load";
+import { readEvents } from "./copies";
 import { deal, shuffled } from "./deck";
 import { type Changes, OWNER } from "./databases";
 import type { Context, Rounds, Workload } from "./histories";
@@ -58,6 +60,8 @@ class Views implements Rounds {
     const mark = FIRST_MARK + round;
     const statements = [
       ...this.typed.drawRound(),
+      // Each round writes an event with each type, whose encoding must be the release's.
+      `UPDATE ${TYPED_TABLE} SET id = id`,
       ...Array.from({ length: 20 }, () => drawWrite(this.random).sql),
       ...TABLES.map(({ name, key }) => `INSERT INTO ${name} (${key.join()}) VALUES (${key.map(() => mark).join()})`),
     ];
@@ -93,6 +97,8 @@ class Views implements Rounds {
     await lockstep.settle(
       names.map((name) => ({ name: `The snapshot of ${name}`, read: (site) => this.snapshotOf(site, name) })),
     );
+    const topic = `${NAME}.public.${TYPED_TABLE}`;
+    this.probes.push({ name: `The events of ${topic}`, read: (site) => readEvents(site, topic) });
     for (const name of names) {
       const statement = `CREATE TABLE ${name} WITH (KAFKA_TOPIC = '${NAME}.public.${name}', CHANGE_FORMAT = 'debezium');`;
       const isDeclared = await lockstep.step(statement, (site) => viewer.execute(site, statement));
@@ -114,6 +120,8 @@ class Views implements Rounds {
       "publish.via.partition.root": "true",
       "producer.override.sasl.jaas.config": jaasConfigOf(viewer.name),
     };
+    // The changelog asks for these keys in a new connector. One that the release has created must keep its events without them.
+    if (site.tree !== this.context.release) Object.assign(config, formerDefaultsOf(config));
     await site.succeed(viewer.name, ["connect", "create", "-"], JSON.stringify(config));
   }
 

@@ -39,8 +39,8 @@ export function connectionKeys(source: DatabaseUrl): Keys {
 }
 
 /**
- * Returns the configuration of a source connector for a database. It keeps values exact where Debezium's defaults would lose
- * a part of them. If `tables` is empty, the connector reads all tables.
+ * Returns the configuration of a source connector for a database. It names the encodings, so that they do not depend on the
+ * release that has created the connector. If `tables` is empty, the connector reads all tables.
  */
 export function sourceKeys(
   source: DatabaseUrl,

@@ -1,7 +1,7 @@
 // `moldau capture resync`.
 import { CliError } from "@moldau/admin-kit";
 import { runVerification } from "../requests";
-import { printable, verificationText } from "../views";
+import { isEqual, printable, verificationText } from "../views";
 import { type CaptureCall, configOf, find, sinkOf } from "./actions";
 import { note } from "./waiting";
 
@@ -17,7 +17,7 @@ export async function resync(call: CaptureCall, table: string): Promise<void> {
     await note(session, printable(progress));
   });
   if (data.state === "FAILED") throw new CliError(printable(data.message));
-  if (data.differences.length > 0) session.exitCode = 1;
+  if (!isEqual(data)) session.exitCode = 1;
   const comparison = () => verificationText(data, { connector, name: table, sink });
   await session.print({ data, text: async () => `Rebuilt the copy of ${printable(table)}.\n${await comparison()}` });
 }

@@ -32,11 +32,11 @@ export interface Form {
 }
 
 /**
- * The keys of a plan that the stored copies of release 0.5 lack. Adding them would change the events, the types of new columns,
+ * The keys of a plan that the stored copies of earlier releases lack. Adding them would change the events, the types of new columns,
  * and how the sink fails.
  */
 const LATER_KEYS: Sides<readonly string[]> = {
-  source: ["datatype.propagate.source.type"],
+  source: ["datatype.propagate.source.type", "column.propagate.source.type"],
   sink: ["source.types.enabled", "errors.isolate.partitions"],
 };
 
@@ -94,6 +94,6 @@ export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
  */
 function plannedKeys({ plan }: Wishes, { stored }: Form, side: "source" | "sink"): Config {
   const existing = stored[side];
-  const omitted = LATER_KEYS[side].filter((key) => existing && !Object.hasOwn(existing, key));
+  const omitted = LATER_KEYS[side].filter((key) => existing && !existing[key]);
   return Object.fromEntries(Object.entries(plan[side]).filter(([key]) => !omitted.includes(key))) as Config;
 }

@@ -3,7 +3,7 @@
 // the planned connectors and the user's options.
 import { join } from "node:path";
 import { CliError, type Session } from "@moldau/admin-kit";
-import { asCapture, type CaptureFormat, isCapture, isConverterKey } from "@moldau/extensions";
+import { asCapture, type CaptureFormat, formerDefaultsOf, isCapture, isConverterKey } from "@moldau/extensions";
 import { connectorPath } from "@moldau/http-client";
 import { capturesOf, differingKey } from "../capture/actions";
 import { note } from "../capture/waiting";
@@ -140,8 +140,10 @@ export async function ensureConnectors(session: Session, api: WorkerApi, wishes:
  * form.
  */
 function checkSame(stored: Config, config: Config, given: Keys): void {
-  const selection = ["table.include.list", "schema.include.list", "exact.schema.enabled"];
-  const keys = [...Object.keys({ ...stored, ...given }), ...selection];
+  // The worker has added the former defaults, and `exact.schema.enabled=true` is the default.
+  const implied: Keys = { ...formerDefaultsOf(stored), "exact.schema.enabled": "true" };
+  const ownKeys = Object.keys(stored).filter((key) => key in config || stored[key] !== implied[key]);
+  const keys = [...ownKeys, ...Object.keys(given), "table.include.list", "schema.include.list"];
   const other = differingKey(stored, Object.fromEntries(keys.map((key) => [key, config[key]])));
   if (other)
     throw new CliError(

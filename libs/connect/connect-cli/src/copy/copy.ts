@@ -22,7 +22,6 @@ export interface CopyOptions {
   readonly print?: string | true;
   readonly wait: boolean;
   readonly repair?: boolean;
-  readonly exactSchema?: boolean;
 }
 
 /** A terminal shows no more tables than this, unless they differ. */
@@ -41,13 +40,7 @@ export async function copy(
   const canRepair = target.kind !== "files" && options.print === undefined && options.wait;
   if (repairs && !canRepair)
     throw usageError("--repair needs a database as the target, and cannot be combined with --print or --no-wait");
-  const plan = planCopy({
-    source: origin,
-    target,
-    name: options.name,
-    tables: wanted,
-    hasExactSchema: options.exactSchema,
-  });
+  const plan = planCopy({ source: origin, target, name: options.name, tables: wanted });
   const given = { source: parseConfigs(options.sourceConfig ?? []), sink: parseConfigs(options.sinkConfig ?? []) };
   const wishes = { plan, given, format: options.format };
   if (options.print !== undefined) {

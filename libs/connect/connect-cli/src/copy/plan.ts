@@ -19,7 +19,6 @@ export interface CopyRequest {
   readonly target: Target;
   readonly name?: string | undefined;
   readonly tables: readonly string[];
-  readonly hasExactSchema?: boolean | undefined;
 }
 
 /** Returns the basic configurations of a copy's source and sink. `configsOf` later adds their converters and the user's keys. */
@@ -42,15 +41,12 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
   const tables = qualifiedTables(request.tables, namespaceOf(source));
   if (!keepsSchemas && new Set(tables.map((table) => table.split(".")[1])).size < new Set(tables).size)
     throw usageError("two of the tables have the same name, and the target has only one schema");
-  if (request.hasExactSchema && isFiles) throw usageError("--exact-schema needs a database as the target");
-  const keepsMysqlTypes = request.hasExactSchema && !isPostgres && target.kind !== "postgresql";
   const keys = targetKeys(target, { source, name, keepsSchemas });
   return {
     source: {
       name: `${name}-source`,
       ...sourceKeys(source, { name, tables, hasOneSchema: !keepsSchemas }),
       ...keys.source,
-      ...(keepsMysqlTypes && { "column.propagate.source.type": ".*" }),
       "stale.rows.handling.mode": "snapshot",
       "incompatible.schema.handling.mode": "relax",
       "skip.tables.without.key": "true",
@@ -59,7 +55,7 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
       "topic.creation.default.partitions": "1",
       "topic.creation.default.replication.factor": "-1",
     },
-    sink: { name: `${name}-sink`, ...keys.sink, ...(request.hasExactSchema && { "exact.schema.enabled": "true" }) },
+    sink: { name: `${name}-sink`, ...keys.sink },
   };
 }
 

@@ -61,7 +61,10 @@ export function targetKeys(
     return { source: {}, sink: { ...target.keys, ...topics, ...isolation, ...parquetKeys(name) } };
   const sink = { ...databaseKeys(target, keepsSchemas), ...topics };
   // MySQL and MariaDB do not log the changes that a foreign key's action makes, so the sink must repeat those actions in order.
-  if (!isPostgres) return { source: cascadeKeys(name), sink };
+  if (!isPostgres) {
+    const types = target.kind !== "postgresql" && { "column.propagate.source.type": ".*" };
+    return { source: { ...cascadeKeys(name), ...types }, sink };
+  }
   if (target.kind !== "postgresql") return { source: {}, sink: { ...sink, ...isolation } };
   return {
     source: { "datatype.propagate.source.type": `.*\\.(?!(${PLAIN_TYPES})$)[^.]+` },

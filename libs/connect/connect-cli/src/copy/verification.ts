@@ -6,7 +6,7 @@ import { connectorPath } from "@moldau/http-client";
 import { Progress } from "../capture/progress";
 import { runningStatus } from "../capture/waiting";
 import { type Outcome, runVerification, runVerifications } from "../requests";
-import type { Overview, TableStatus, Verification } from "../views";
+import { droppedColumnsText, type Overview, type TableStatus, type Verification } from "../views";
 import { ResponseError, type WorkerApi } from "../worker-api";
 import type { Config } from "./plan";
 
@@ -91,6 +91,8 @@ function resultOf(
   const { rows, differences, repaired, note: reason } = outcome;
   const problem = `${rows.different} different, ${rows.missing} missing, ${rows.extra} extra; see moldau connect verify ${source.name} ${name} --sink ${sink.name}`;
   if (differences.length > 0) return { name, rows, repaired, problem: reason ? `${problem}. ${reason}` : problem };
+  const dropped = droppedColumnsText(outcome);
+  if (dropped) return { name, rows, repaired, problem: dropped };
   // The comparison reads only this table's events, and does not see that those of another table replace them.
   return { name, rows, repaired, problem: state === "STALE" && isCapture(source) ? `stale: ${detail}` : undefined };
 }

@@ -1,4 +1,4 @@
-// Removes from a capture's topic the records that no longer stand for a row of its table (surplus records), by making delete
+// Removes from a change capture topic the records that no longer stand for a row of its table (surplus records), by making delete
 // events and tombstones for them. The caller's options say which records those are.
 //
 // The topic may not fit in memory, so its records are grouped by key in temporary files. One key can survive compaction several
@@ -6,7 +6,7 @@
 // the table's current form, an equivalent one, a replaced one, or is that of another table (foreign).
 import type { Header as RawHeader, IncomingRecord } from "@moldau/client";
 import { type ConnectRecord, formatJson, type SinkRecord, type SourceRecord, type Struct } from "@moldau/connect";
-import { cascadesHeader, originHeader } from "@moldau/connectors-kit";
+import { cascadesHeader, changeEventOf, originHeader } from "@moldau/connectors-kit";
 import type { Connector } from "../connector/connector";
 import { isPromise, type SerializedRecord } from "../connector/record-codec";
 import { partitionsOf, rangesOf, readRanges } from "../connector/topics";
@@ -15,7 +15,8 @@ import { KeyedFiles, temporaryDirectory } from "../verify/keyed-files";
 import type { KeyForm } from "./key-forms";
 
 export interface RemovalOptions {
-  /** Any row of the table, after the transforms. */
+  /** Any row of the table, before and after the transforms. */
+  readonly original: ConnectRecord;
   readonly example: ConnectRecord;
   formOf(this: void, record: SinkRecord): KeyForm;
   /** Whether the record must be removed, unless a later one has the same bytes as its key. */
@@ -113,7 +114,7 @@ async function* readItems(source: Connector, options: RemovalOptions): AsyncGene
 /** A reader takes any tombstone of the key as the end of the row, so a row that remains is written again after it. */
 async function removalOf(
   source: Connector,
-  { example, headers = [] }: RemovalOptions,
+  { original, example, headers = [] }: RemovalOptions,
   records: readonly TopicRecord[],
 ): Promise<SourceRecord[]> {
   const { topic } = example;
@@ -129,7 +130,7 @@ async function removalOf(
         ),
       );
     if (kept) add({ key, value: null, headers: undefined });
-    else for (const each of await deletionOf(source, example, key)) add(each);
+    else for (const each of await deletionOf(source, { original, topic }, key)) add(each);
   }
   if (kept?.contents) out.push(await repetitionOf(source, topic, { ...kept, contents: kept.contents }));
   return out;
@@ -154,7 +155,9 @@ async function repetitionOf(
     value: bytesOf(value),
     headers: [],
   });
-  const event = read.value as Struct;
+  const event = changeEventOf(read);
+  if (event === undefined)
+    return new ConvertedRecord({ topic, partition }, { key: bytesOf(keyBytes), value: bytesOf(value), headers: raw });
   const source = { ...(event.source as Struct), snapshot: "incremental" };
   const row = { ...event, source, ...(event.after && { op: "r", before: null }) };
   const written = await codec.serialize({ topic, value: row, valueSchema: read.valueSchema });
@@ -162,13 +165,15 @@ async function repetitionOf(
   return new ConvertedRecord({ topic, partition }, { ...written, key: bytesOf(keyBytes), headers: keptHeaders });
 }
 
-/** Returns a delete event and a tombstone. As in an event of PostgreSQL, the other columns of `before` are null, or empty if they are required. */
+/**
+ * Returns a delete event and a tombstone, as the connector's transforms leave them. As in an event of PostgreSQL, the other
+ * columns of `before` are null, or empty if they are required.
+ */
 async function deletionOf(
-  { codec, context }: Connector,
-  example: ConnectRecord,
+  { codec, context, transform, isCapture }: Connector,
+  { original, topic }: { original: ConnectRecord; topic: string },
   bytes: Uint8Array,
 ): Promise<SerializedRecord[]> {
-  const { topic, valueSchema } = example;
   const read = await codec.deserialize({
     topic,
     partition: 0,
@@ -178,20 +183,27 @@ async function deletionOf(
     value: null,
     headers: [],
   });
-  const event = example.value as Struct;
+  const event = original.value as Struct;
+  const serialize = async (contents: Pick<ConnectRecord, "value" | "valueSchema" | "headers">) => {
+    const record = transform({ topic: original.topic, key: original.key, keySchema: original.keySchema, ...contents });
+    // The caller adds the key's stored bytes.
+    return record ? [await codec.serialize({ ...record, key: null, keySchema: undefined })] : [];
+  };
   const withBefore = (before: Struct) => {
     // The rows that a foreign key's action has removed get their own events.
     const headers = context.config["provide.cascade.metadata"] ? [cascadesHeader([])] : undefined;
-    return codec.serialize({ topic, valueSchema, headers, value: { ...event, before, after: null, op: "d" } });
+    return serialize({ valueSchema: original.valueSchema, headers, value: { ...event, before, after: null, op: "d" } });
   };
   const blank = event.after as Struct;
   const known = Object.entries(read.key as Struct).filter(([name]) => Object.hasOwn(blank, name));
-  let deletion: SerializedRecord;
+  let deletion: SerializedRecord[];
   try {
     deletion = await withBefore({ ...blank, ...Object.fromEntries(known) });
   } catch {
     // The values of an earlier key need not fit the present columns.
     deletion = await withBefore(blank);
   }
-  return [deletion, await codec.serialize({ topic, value: null, headers: [originHeader(event.source as Struct)] })];
+  if (!context.config["tombstones.on.delete"]) return deletion;
+  const headers = isCapture ? [originHeader(event.source as Struct)] : undefined;
+  return [...deletion, ...(await serialize({ value: null, headers }))];
 }

@@ -4,12 +4,25 @@ import type { Connector } from "../connector/connector";
 
 const POLL_MS = 1_000;
 const WAIT_MS = 600_000;
+/** The worker drops a column some seconds after the source, and the copy's progress does not show that it is about to. */
+const DROP_PAUSES_MS = [5_000, 10_000, 20_000];
 
 /**
  * Runs `verify`. If that finds differences or fails while the copy follows a migration, waits for the migration and verifies
  * again, because a copy is expected to differ until then.
  */
-export async function despiteMigration(
+export async function despiteMigration(...[sink, subject, verify]: Parameters<typeof despiteNewTypes>) {
+  let result = await despiteNewTypes(sink, subject, verify);
+  for (const pauseMs of DROP_PAUSES_MS) {
+    if (!result.extraColumns?.dropped.length) break;
+    sink.scope.emit({ type: "progress", text: `Waiting for the copy of ${subject.table} to follow a migration` });
+    await sink.scope.sleep(pauseMs);
+    result = await despiteNewTypes(sink, subject, verify);
+  }
+  return result;
+}
+
+async function despiteNewTypes(
   { scope }: Connector,
   { table, schemas }: { table: string; schemas: () => Promise<CopySchemas | undefined> },
   verify: () => Promise<Verification>,

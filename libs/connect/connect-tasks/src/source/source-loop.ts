@@ -4,6 +4,7 @@
 import { setImmediate } from "node:timers/promises";
 import type { Position, SourceConnector, SourceContext, SourceItem } from "@moldau/connect";
 import { CaptureTask } from "../capture/capture-task";
+import { plainTopics } from "../capture/topic-difference";
 import { type Connector, isExactlyOnce } from "../connector/connector";
 import { BadRecord, messageOf, placeOfSource, type Step } from "../connector/failures";
 import type { Task } from "../connector/task";
@@ -60,7 +61,7 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     openSignals: (options) => openSignals(task.connector, store, options),
     reportTables: (current) => void (task.tables = () => (capture?.isStarting ? undefined : current())),
     compareTable: (name) => compareInTask(task.connector, name, () => stored),
-    tableTopics: capture,
+    tableTopics: capture ?? plainTopics(task.connector, { stored: () => stored, flush: () => commits.flush() }),
     isExactlyOnce: isExactlyOnce(scope),
     offset: (partition = {}) => store.get(partition),
     onCommitted: (listener) => void listeners.push(listener),

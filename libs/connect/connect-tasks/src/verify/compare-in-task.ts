@@ -48,17 +48,14 @@ export function compareInTask(
   stored: () => Position | undefined,
 ): Promise<TopicComparison> {
   return withComparison(source, { name, stored }, async (options) => {
-    let isOrdered = true;
     let hasExpired = false;
     const onRanges = (ranges: readonly Range[]): void => {
-      isOrdered = ranges.length < 2;
       hasExpired = ranges.some(({ start }) => start > 0);
     };
     const { rows } = await compare(source, { ...options, onRanges });
-    if (!hasExpired)
-      return { stale: rows.missing + rows.different, different: rows.different, surplus: rows.extra, isOrdered };
+    if (!hasExpired) return { stale: rows.missing + rows.different, different: rows.different, surplus: rows.extra };
     // Copies have rows whose last event has expired, and nothing shows what they hold.
     const isUndecided = rows.different === 0 && rows.missing > 0;
-    return { stale: isUndecided ? undefined : rows.different, surplus: rows.extra || undefined, isOrdered };
+    return { stale: isUndecided ? undefined : rows.different, surplus: rows.extra || undefined };
   });
 }

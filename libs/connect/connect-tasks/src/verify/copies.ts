@@ -25,6 +25,7 @@ export interface Copy {
   /** The name of the sink's table. */
   readonly table?: string;
   readonly columns: readonly string[];
+  readonly extraColumns?: CopyReader["extraColumns"];
   readonly settle?: Settle;
   /** Present if the copy is to have the values of the table's columns as they are. */
   readonly checksums?: CopyReader["checksums"];
@@ -201,6 +202,7 @@ export async function tableCopy(
     name: `the table ${reader.name} of ${name}`,
     table: reader.name,
     columns: reader.columns,
+    extraColumns: reader.extraColumns,
     checksums: keepsNames && keepsRows(source) && keepsRows(sink) ? reader.checksums : undefined,
     async create() {
       const [example] = await receivedBy({ source, sink }, [sample.transformed]);

@@ -95,7 +95,7 @@ export async function compare(source: Connector, options: CompareOptions): Promi
 
   const summed = await summedRanges(source, { table, copy }, counter(`Comparing the checksums of ${name}`));
   if (summed) options.onUnequalKeys?.(summed.unequal);
-  const found = { copy: copy.name, columns: copy.columns };
+  const found = { copy: copy.name, columns: copy.columns, extraColumns: copy.extraColumns };
   const equal = summed?.equalRows ?? 0;
   if (summed?.unequal.length === 0)
     return { ...found, rows: { equal, changing: 0, missing: 0, extra: 0, different: 0 }, differences: [] };

@@ -1,4 +1,4 @@
-// What the worker does for a capture, whose topics must equal its tables. The connector reads the database, and the worker the topics.
+// What the worker does for change capture, whose topics must equal their tables. The connector reads the database, and the worker the topics.
 import type { SourceRecord } from "../data/record";
 import type { Struct, Value } from "../data/value";
 
@@ -22,6 +22,8 @@ export interface TopicDifference {
   readonly isEqual: boolean;
   /** The key has other columns than in earlier records. All rows must be written, also if the repair is interrupted. */
   readonly hasNewKey: boolean;
+  /** Readers may have rows that the table lacks, and that `surplusRows` does not remove. This sentence gives the reason. */
+  readonly remainingRows?: string | undefined;
   /** If present, no row with another key differs. */
   readonly keys?: readonly Struct[] | undefined;
   /** The `carried` fields of the rows that an action may have changed, if the extent is one of references. Absent if they are unknown. */
@@ -44,14 +46,19 @@ export type Extent =
   | { readonly kind: "references"; readonly references: readonly Reference[]; readonly carried: readonly string[] };
 
 export interface TableTopics {
-  /** From now on, the worker creates the topics, watches them, and marks the commits. */
-  watch(tables: CapturedTables): void;
+  /** Only a capture has it. From now on, the worker creates the topics, watches them, and marks the commits. */
+  watch?(tables: CapturedTables): void;
   /**
-   * The task must continue yielding offsets meanwhile. If the comparison fails, and with `includesAll`, every row counts as different.
-   * It rejects if the table cannot be read.
+   * The task must continue yielding offsets meanwhile. With `includesAll`, and if the comparison of a capture fails, every row
+   * counts as different. With `isUnlikely`, rows whose events have expired are not a difference by themselves. It rejects if the
+   * topic cannot be repaired.
    */
   compare(
     table: string,
-    options: { readonly includesAll: boolean; readonly extent?: Extent | undefined },
+    options: {
+      readonly includesAll: boolean;
+      readonly isUnlikely?: boolean | undefined;
+      readonly extent?: Extent | undefined;
+    },
   ): Promise<TopicDifference>;
 }

@@ -21,8 +21,6 @@ export interface TopicComparison {
   readonly different?: number;
   /** The rows that only the topic has. Undefined if only expired records could tell. */
   readonly surplus: number | undefined;
-  /** The topic has one partition. */
-  readonly isOrdered: boolean;
 }
 
 /** The rows after one key, up to and including another. A key is the texts of its columns, and an absent one is no limit. */
@@ -79,6 +77,8 @@ export interface CopyReader {
   readonly name: string;
   /** The names of the cells. */
   readonly columns: readonly string[];
+  /** The table's columns that the records lack. `dropped` came from the source, and should be gone. `others` may be the user's. */
+  readonly extraColumns?: Readonly<Record<"dropped" | "others", readonly string[]>> | undefined;
   /** Reads the rows. The option `range` requires `checksums`. */
   rows(options?: {
     readonly withLocators?: boolean;

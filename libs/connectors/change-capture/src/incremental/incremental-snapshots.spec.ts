@@ -6,7 +6,9 @@ import {
   Schemas,
   type SourceRecord,
   type Struct,
+  type TableTopics,
   type TopicComparison,
+  type TopicDifference,
 } from "@moldau/connect";
 import { cascadesHeader, unavailableHeaders } from "@moldau/connectors-kit";
 import { remedied } from "@moldau/e2e-support";
@@ -18,8 +20,11 @@ import { parseSignal } from "./signal";
 const table = { namespace: "s", name: "t" };
 
 /** The table has the rows 1 to 4. Each look at the end of the log finds it one position further. */
-async function start(state = new OffsetState(), { keys = {}, found }: { keys?: object; found?: TopicComparison } = {}) {
-  const properties = { "topic.prefix": "p", ...keys };
+async function start(
+  state = new OffsetState(),
+  { found, compare }: { found?: TopicComparison; compare?: TableTopics["compare"] } = {},
+) {
+  const properties = { "topic.prefix": "p" };
   const config = requireConfig({ config: changeCaptureConfig }, properties);
   const signals: string[] = [];
   let end = 0;
@@ -36,11 +41,13 @@ async function start(state = new OffsetState(), { keys = {}, found }: { keys?: o
   const context = {
     connectorName: "c",
     config,
+    properties,
     state,
     log,
     openSignals: async () => () => signals.splice(0),
     reportTables: (current: typeof statuses) => void (statuses = current),
     ...(found && { compareTable: async () => found }),
+    ...(compare && { tableTopics: { compare } }),
   };
   const capture = new ChangeCapture({
     context,
@@ -164,7 +171,7 @@ it.each([
     const first = await start();
     first.migrate(reach);
     const { streamTo, open, warnings, stateOfTable, state } = await start(first.state, {
-      found: { ...counts, isOrdered: true },
+      found: counts,
     });
     expect(stateOfTable()).toBe("CHECKING");
     for (let round = 0; round < 2; round++) await streamTo(9);
@@ -174,25 +181,48 @@ it.each([
   },
 );
 
+async function* nothing(): AsyncGenerator<never> {
+  // The topic has no surplus row.
+}
+
+const DIFFERENCE: TopicDifference = {
+  isEqual: false,
+  hasNewKey: false,
+  includes: async () => true,
+  outdatedKeys: nothing,
+  surplusRows: nothing,
+};
+
 it.each([
-  [true, "truncate", []],
-  [false, "1 old old", ["surplus-rows:s.t"]],
+  [undefined, "IN_SYNC", []],
+  ["Their events have expired.", "STALE", ["surplus-rows:s.t"]],
 ])(
-  "repairs a table by itself, and truncates it only if its topic is ordered (%s)",
-  async (isOrdered, first, incidents) => {
-    const keys = { "stale.rows.handling.mode": "snapshot", "skipped.operations": "none" };
-    const { streamTo, open, migrate, stateOfTable } = await start(undefined, {
-      keys,
-      found: { stale: 1, surplus: 1, isOrdered },
-    });
-    migrate("removed");
+  "repairs a table by itself, also after a restart, and reports remaining rows (%s)",
+  async (remainingRows, ...end) => {
+    const compare = async () => ({ ...DIFFERENCE, remainingRows });
+    const first = await start(undefined, { compare });
+    first.migrate("removed");
+    for (let round = 0; round < 2; round++) await first.streamTo(1);
+    expect([first.stateOfTable(), first.open.has("stale-rows:s.t")]).toEqual(["REPAIRING", true]);
+
+    const { streamTo, open, stateOfTable } = await start(first.state, { compare });
     for (let round = 0; round < 2; round++) await streamTo(1);
-    expect([stateOfTable(), open.has("stale-rows:s.t")]).toEqual(["REPAIRING", true]);
     const reported = () => [...open].map((key) => ({ id: key.split(":")[0], message: key }));
-    await remedied("stale-rows", reported, async () => expect((await streamTo(9))[0]).toBe(first));
-    expect([stateOfTable(), ...open]).toEqual(["IN_SYNC", ...incidents]);
+    await remedied("stale-rows", reported, async () => expect(await streamTo(9)).toHaveLength(4));
+    expect([stateOfTable(), [...open]]).toEqual(end);
   },
 );
+
+it.each([
+  [{ stale: 0, surplus: 0 }, []],
+  [{ stale: 0, surplus: 2 }, ["surplus-rows:s.t"]],
+])("writes nothing to a topic that cannot be repaired, and reports %j as %j", async (found, incidents) => {
+  const compare = () => Promise.reject(new Error("Another connector writes to it."));
+  const { streamTo, open, migrate } = await start(undefined, { compare, found });
+  migrate("removed");
+  for (let round = 0; round < 5; round++) expect(await streamTo(9)).toEqual([]);
+  expect([...open]).toEqual(incidents);
+});
 
 it("pauses, resumes and stops", async () => {
   const { streamTo } = await start();
@@ -225,19 +255,7 @@ it.each<{ name: string; locksNoRows: boolean; readMs: number; keys: Record<strin
   jest.spyOn(performance, "now").mockImplementation(() => nowMs);
   const properties = { "topic.prefix": "p", ...keys };
   const config = requireConfig({ config: changeCaptureConfig }, properties);
-  async function* nothing(): AsyncGenerator<never> {
-    // The topic has no surplus row.
-  }
-  const tableTopics = {
-    watch() {},
-    compare: async () => ({
-      isEqual: false,
-      hasNewKey: false,
-      includes: async () => true,
-      outdatedKeys: nothing,
-      surplusRows: nothing,
-    }),
-  };
+  const tableTopics = { watch() {}, compare: async () => DIFFERENCE };
   const log = { debug() {}, info() {}, warn() {} };
   const context = { connectorName: "c", config, properties, log, tableTopics };
   const sourceSchema = Schemas.struct({});

@@ -1,7 +1,7 @@
 // Reads tables while the stream goes on. It follows DBLog (Andreakis and Papapanagiotou, 2020), with positions of the log
 // as watermarks, so it writes nothing to the database. Requests form a queue, and the first table is read in chunks.
 //
-// A capture (a connector that keeps each topic equal to its table) also requests snapshots itself, to repair a topic. Its
+// The connector also requests snapshots itself, to repair a topic. Its
 // comparison yields a *difference*: only the rows that differ are written, and then the keys that the table lacks are deleted.
 //
 //   idle → catching-up       a table is requested
@@ -64,7 +64,7 @@ export class IncrementalSnapshots<P> {
   /** How long the stream has waited for the last chunk. */
   private lastReadMs = 0;
   /**
-   * What a capture's comparisons have found and its snapshots have yet to repair, by table. With `needsExampleRow`, one row is
+   * What the comparisons have found and the snapshots have yet to repair, by table. With `needsExampleRow`, one row is
    * written even if it does not differ, so that sinks learn of new columns.
    */
   private readonly differences = new Map<string, TopicDifference & { needsExampleRow: boolean }>();
@@ -94,11 +94,13 @@ export class IncrementalSnapshots<P> {
         this.request(table, { kind });
       },
     });
-    if (context.tableTopics) this.startCapture(context.tableTopics);
-    else
-      this.work.requests = this.work.requests.map((each) =>
-        each.kind === "difference" ? { table: each.table } : each,
-      );
+    // A comparison is not stored, so an interrupted repair begins again. Release 0.7 also stored the kind `replacement`.
+    const isRepair = ({ kind }: Request) => ["difference", "replacement"].includes(kind ?? "");
+    for (const { table } of this.work.requests.filter(isRepair))
+      capture.states.suspect(table, { cause: `A repair of ${qualifiedName(table)} was interrupted`, reach: "removed" });
+    this.remove(isRepair);
+    capture.states.repairs?.suspectUnrepaired();
+    if (context.tableTopics?.watch) this.startCapture(context.tableTopics);
     this.showProgress();
   }
 
@@ -114,10 +116,8 @@ export class IncrementalSnapshots<P> {
 
   private startCapture(topics: TableTopics): void {
     const { states } = this.capture;
-    this.remove(({ kind }) => kind === "difference" || kind === "replacement");
-    states.repairs!.suspectUnrepaired();
     if (this.context.offset?.(this.capture.sourcePartition)) this.replay = {};
-    topics.watch({
+    topics.watch!({
       topics: () => states.topicsOfTables(),
       stale: () => (this.replay ? undefined : states.repairs!.staleTables()),
       suspect: (name, cause) => states.suspect(name, { cause, reach: "removed" }),
@@ -144,8 +144,12 @@ export class IncrementalSnapshots<P> {
     const isSame = (each: Request) => qualifiedName(each.table) === qualifiedName(table) && each.filter === filter;
     const earlier = this.work.requests.find(isSame)?.kind;
     this.remove(isSame);
-    const keepsKind = earlier === "replacement" || earlier === "initial";
-    this.enqueue({ table, filter, kind: keepsKind ? earlier : kind, resumesAt: after && { rows: 0, after } });
+    this.enqueue({
+      table,
+      filter,
+      kind: earlier === "initial" ? earlier : kind,
+      resumesAt: after && { rows: 0, after },
+    });
     this.save();
     this.context.log.info(`An incremental snapshot of ${qualifiedName(table)} is requested.`);
   }
@@ -186,7 +190,7 @@ export class IncrementalSnapshots<P> {
       this.replay = undefined;
       this.checkpointDueMs = 0;
     }
-    if (this.context.tableTopics && Date.now() >= this.checkpointDueMs) {
+    if (this.context.tableTopics?.watch && Date.now() >= this.checkpointDueMs) {
       this.checkpointDueMs = Date.now() + IDLE_CHECKPOINT_MS;
       yield [checkpoint];
     }
@@ -215,8 +219,6 @@ export class IncrementalSnapshots<P> {
           if (performance.now() < this.readDueMs || !(await this.readChunk(request))) return;
           // The end of a failed snapshot is stored with an offset, and an idle database would cause no other offset.
           if (work.requests[0] !== request) yield [checkpoint];
-          else if (request.kind === "replacement" && work.progress.after === undefined)
-            yield [...this.truncation(), checkpoint];
           break;
         case "holding":
           this.phase = { name: "ready" };
@@ -245,7 +247,7 @@ export class IncrementalSnapshots<P> {
     this.recordProgress(request, window);
     // A user's snapshot of a capture also removes surplus rows.
     const endsTable = window.chunk.next === undefined && isWhole(request);
-    if (this.context.tableTopics && !difference && endsTable && request.kind !== "initial")
+    if (this.context.config.capture && !difference && endsTable && request.kind !== "initial")
       this.capture.states.suspect(name, { cause: `${name} was read again`, reach: "removed" });
     yield [...records, checkpoint];
     if (difference === undefined || window.chunk.next !== undefined) return;
@@ -258,15 +260,6 @@ export class IncrementalSnapshots<P> {
     this.showProgress();
     this.capture.states.repairs!.noteRepaired(name);
     yield [checkpoint];
-  }
-
-  /**
-   * Returns the truncate event with which a replacement begins. It precedes the events that supersede rows of the first chunk.
-   */
-  private truncation(): SourceItem[] {
-    const out: SourceItem[] = [];
-    if (this.phase.name === "holding") this.phase.window.chunk.events.truncate(out, this.phase.window.chunk.source);
-    return out;
   }
 
   /** Reads the next chunk. Returns false if the read must be tried again later. */
@@ -321,7 +314,8 @@ export class IncrementalSnapshots<P> {
       after: chunk.next,
       rowsMax: rowsAfter(chunk, this.rowsMaxOf(request)),
     };
-    if (chunk.next === undefined && isWhole(request)) this.capture.states.noteSnapshotEnd(request.table);
+    if (chunk.next === undefined && isWhole(request) && request.kind !== "difference")
+      this.capture.states.noteSnapshotEnd(request.table);
     if (chunk.next === undefined || request.kind === "sample") this.remove((each) => each === request);
     this.save();
     if (chunk.next && Date.now() - this.reportedMs < PROGRESS_EVERY_MS) return;

@@ -1,6 +1,6 @@
 /**
- * The part of the table states (see table-states.ts) that only a capture has. A capture is a source connector that keeps its
- * topics equal to its tables. A table is *suspect* when its rows may have changed without events. A *check* then compares the
+ * The part of the table states (see table-states.ts) that keeps the topics equal to their tables. A *capture* also compacts
+ * them, and marks commits. A table is *suspect* when its rows may have changed without events. A *check* then compares the
  * table with its topic, between `beginCheck` and `endCheck`. `judge` turns a difference into a *repair*, which is an
  * incremental snapshot, and the table is *stale* until `noteRepaired`.
  */
@@ -16,10 +16,10 @@ import { badRowText, type StatesContext, type Suspicion, type TableEntries } fro
 export interface Repair {
   readonly table: TableId;
   /**
-   * `replacement` begins with a truncate event. `sample` is one chunk, from which sinks learn of new columns. `difference` writes
-   * only the rows in which a capture's topic differs. `initial` takes the place of a capture's first snapshot.
+   * `sample` is one chunk, from which sinks learn of new columns. `difference` writes only the rows in which the topic differs.
+   * `initial` takes the place of the first snapshot.
    */
-  readonly kind?: "replacement" | "sample" | "difference" | "initial" | undefined;
+  readonly kind?: "sample" | "difference" | "initial" | undefined;
 }
 
 interface Tables {
@@ -27,6 +27,7 @@ interface Tables {
   unreadTables(): readonly string[] | undefined;
   tableOf(name: string): TableId;
   suspect(table: TableId | string, suspicion: Suspicion, cause?: Cause): void;
+  reportSurplus(name: string, cause: { message: string }): void;
 }
 
 export class Repairs {
@@ -59,7 +60,7 @@ export class Repairs {
   beginCheck(name: string, { hasEvents }: { hasEvents: boolean | undefined }): Extent | undefined {
     const extent = this.extents.begin(name);
     const { staleBecause, needsAllRows, hasBadRow, hasSurplus } = this.entries.get(name) ?? {};
-    const wasInSync = !(staleBecause ?? needsAllRows ?? hasBadRow ?? hasSurplus);
+    const wasInSync = !(staleBecause ?? needsAllRows ?? hasBadRow ?? (this.context.config.capture && hasSurplus));
     return wasInSync && (extent?.kind !== "new-columns" || hasEvents !== false) ? extent : undefined;
   }
 
@@ -109,6 +110,7 @@ export class Repairs {
 
   /** Sinks give a new column's default to the older rows. Other readers need events, which only a capture writes. */
   noteNewDefault(table: TableId, column: string): void {
+    if (!this.context.config.capture) return;
     const cause = `The column ${column} was added to ${qualifiedName(table)} with a default`;
     this.states.suspect(table, { cause, reach: "changed" }, { kind: "new-columns" });
   }
@@ -127,9 +129,11 @@ export class Repairs {
     for (const name of this.states.topicsOfTables().keys()) this.states.suspect(name, { cause, reach: "removed" });
   }
 
-  /** The result of a comparison is not stored, so a capture's next task compares each table with an unfinished repair again. */
+  /** The result of a comparison is not stored, so the next task compares each table with an unfinished repair again. */
   suspectUnrepaired(): void {
-    for (const [name, { staleBecause, hasSurplus, hasBadRow }] of this.entries.all) {
+    for (const [name, { staleBecause, isRepairing, hasSurplus, hasBadRow }] of this.entries.all) {
+      // What any other connector has only reported would be reported again.
+      if (!this.context.config.capture && !isRepairing) continue;
       const cause =
         (hasBadRow && badRowText(name)) ?? staleBecause ?? (hasSurplus && `Rows have left ${name} without events`);
       if (!cause) continue;
@@ -171,13 +175,22 @@ export class Repairs {
   }
 
   /** Ends a suspicion. `found` is undefined if the table cannot be read. */
-  judge(name: string, found: Pick<TopicDifference, "isEqual" | "hasNewKey"> | undefined): Repair | undefined {
-    const { cause } = this.entries.get(name)!.suspicion!;
+  judge(
+    name: string,
+    found: Pick<TopicDifference, "isEqual" | "hasNewKey" | "remainingRows"> | undefined,
+  ): Repair | undefined {
+    const { suspicion, hasSurplus } = this.entries.get(name)!;
+    const { cause, reach, isUnlikely, isFrequent } = suspicion!;
     this.entries.update(name, { suspicion: undefined });
+    if (found?.remainingRows && reach === "removed" && !isUnlikely && !(isFrequent && hasSurplus)) {
+      const message = `${cause}. Its copies may have rows that the table no longer has. ${found.remainingRows}`;
+      this.states.reportSurplus(name, { message });
+    }
     if (found?.isEqual || !this.states.topicsOfTables().has(name)) return void this.noteRepaired(name);
     const table = this.states.tableOf(name);
     this.entries.update(name, {
       staleBecause: cause,
+      isRepairing: true,
       needsAllRows: found?.hasNewKey || this.needsAllRows(name) || undefined,
     });
     if (!this.hasBadRow(name))
@@ -189,9 +202,11 @@ export class Repairs {
   noteRepaired(name: string): void {
     if (this.hasBadRow(name)) return;
     this.entries.resolve(name);
-    if (this.entries.get(name)?.hasSurplus)
-      this.context.log.incidents?.resolve(incidentKeyOf("surplus-rows", { subject: name }));
-    this.entries.update(name, { hasSurplus: undefined, needsAllRows: undefined });
+    this.entries.update(name, { needsAllRows: undefined });
+    // The topics of any other connector may no longer show the surplus rows of its copies.
+    if (!this.context.config.capture || !this.entries.get(name)?.hasSurplus) return;
+    this.context.log.incidents?.resolve(incidentKeyOf("surplus-rows", { subject: name }));
+    this.entries.update(name, { hasSurplus: undefined });
   }
 
   /** Whether copies lack a column of the table. */

@@ -15,7 +15,11 @@ it.each([
     jest.useFakeTimers();
     let running: { endMs: number; resolve(found: object): void } | undefined;
     const compare = jest.fn(() => new Promise((resolve) => (running = { endMs: Date.now() + 1000, resolve })));
-    const context = { config: { "topic.prefix": "p" }, log: {}, tableTopics: { compare } } as unknown as StatesContext;
+    const context = {
+      config: { "topic.prefix": "p", capture: true },
+      log: {},
+      tableTopics: { compare },
+    } as unknown as StatesContext;
     const states = new TableStates(context);
     const source = { tables: () => Promise.resolve([TABLE]), endOfLog: () => Promise.resolve(0) };
     const checks = new TableChecks(context, states, source, { onResult: jest.fn(), onRepair: jest.fn() });

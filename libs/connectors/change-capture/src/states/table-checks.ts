@@ -25,7 +25,7 @@ interface Check<P> {
     | { readonly found?: TopicComparison | undefined; readonly difference?: TopicDifference | undefined };
 }
 
-const EQUAL: TopicComparison = { stale: 0, surplus: 0, isOrdered: true };
+const EQUAL: TopicComparison = { stale: 0, surplus: 0 };
 /** If a table keeps becoming suspect during its comparison, the result is accepted after this many repeats. */
 const REPEATS_MAX = 3;
 /** Under frequent suspicions, comparisons and repairs read a table for at most a quarter of the time. */
@@ -42,7 +42,7 @@ export class TableChecks<P> {
   private lockTestDueMs = 0;
 
   constructor(
-    private readonly context: Pick<StatesContext, "log" | "compareTable" | "tableTopics">,
+    private readonly context: Pick<StatesContext, "config" | "log" | "compareTable" | "tableTopics">,
     private readonly states: TableStates,
     private readonly source: Pick<ChunkSource<P>, "tables" | "endOfLog" | "isLocked">,
     private readonly listener: { onResult(): void; onRepair(repair: Repair, difference?: TopicDifference): void },
@@ -75,7 +75,8 @@ export class TableChecks<P> {
       if (isDue) this.compare(check);
       if (check.result === undefined || check.result === "pending") break;
       states.list(await source.tables());
-      if (states.repairs) this.concludeDifference(check, check.result.difference);
+      if (check.result.difference ?? this.context.config.capture)
+        this.concludeDifference(check, check.result.difference);
       else await this.conclude(check, check.result.found);
       hasChanged = true;
     }
@@ -116,14 +117,27 @@ export class TableChecks<P> {
     if (check.suspicion.isFrequent) this.startedMs.set(name, performance.now());
     check.suspicion = states.suspicionOf(name) ?? check.suspicion;
     check.extent = states.repairs?.beginCheck(name, { hasEvents: states.hasEvents(name) });
-    if (context.tableTopics)
+    const { reach, isUnlikely, isFrequent, isOnlyRemoval } = check.suspicion;
+    const isUnwritten = reach === "changed" && states.hasEvents(name) === false;
+    if (isUnwritten && !context.config.capture) check.result = { found: EQUAL };
+    else if (context.tableTopics)
       this.awaitComparison(
         check,
         context.tableTopics
-          .compare(name, { includesAll: states.repairs!.needsAllRows(name), extent: check.extent })
-          .then((difference) => ({ difference })),
+          .compare(name, {
+            includesAll: states.repairs!.needsAllRows(name),
+            isUnlikely: [isUnlikely, isFrequent, isOnlyRemoval].includes(true),
+            extent: check.extent,
+          })
+          .then(
+            (difference) => ({ difference }),
+            async (error: Error) => {
+              if (context.config.capture || !context.compareTable) throw error;
+              context.log.info(`The topic of ${name} cannot be repaired. ${error.message}`);
+              return { found: await context.compareTable(name) };
+            },
+          ),
       );
-    else if (check.suspicion.reach === "changed" && states.hasEvents(name) === false) check.result = { found: EQUAL };
     else if (context.compareTable === undefined) check.result = { found: undefined };
     else
       this.awaitComparison(
@@ -145,7 +159,7 @@ export class TableChecks<P> {
       });
   }
 
-  /** Ends the check of a capture. A repair does no harm after a later suspicion, so it never waits for another comparison. */
+  /** Ends a check with a repair. A repair does no harm after a later suspicion, so it never waits for another comparison. */
   private concludeDifference({ name, suspicion, extent }: Check<P>, difference: TopicDifference | undefined): void {
     const { states } = this;
     const latest = states.suspicionOf(name);
@@ -157,8 +171,11 @@ export class TableChecks<P> {
     if (latest !== suspicion) states.renewSuspicion(name, latest);
   }
 
-  /** Ends the check of a connector that is not a capture. If the table became suspect again meanwhile, it is compared again. */
-  private async conclude({ name, suspicion, repeats }: Check<P>, found: TopicComparison | undefined): Promise<void> {
+  /** Ends a check that no repair can follow. If the table became suspect again meanwhile, it is compared again. */
+  private async conclude(
+    { name, suspicion, repeats, extent }: Check<P>,
+    found: TopicComparison | undefined,
+  ): Promise<void> {
     const { states } = this;
     const latest = states.suspicionOf(name);
     this.check = undefined;
@@ -167,8 +184,8 @@ export class TableChecks<P> {
       this.check = { name, suspicion: latest, until: await this.source.endOfLog(), repeats: repeats + 1 };
       return;
     }
-    const repair = states.judge(name, found ?? (states.isSkipped(name) ? EQUAL : undefined));
-    if (repair) this.listener.onRepair(repair);
+    states.report(name, found ?? (states.isSkipped(name) ? EQUAL : undefined));
+    states.repairs?.endCheck(name, { extent, referring: undefined });
     if (latest !== suspicion) states.suspect(name, latest);
   }
 }

@@ -31,6 +31,8 @@ export interface Suspicion {
 export interface Entry {
   suspicion?: Suspicion | undefined;
   staleBecause?: string | undefined;
+  /** The connector has begun to repair the stale rows by itself. */
+  isRepairing?: true | undefined;
   /**
    * The topic has rows that the table no longer has. The task does not learn when a user acknowledges the incident, so this
    * flag lasts until the next snapshot.
@@ -40,7 +42,7 @@ export interface Entry {
   /** A snapshot of the whole table has begun since the last suspicion. */
   isCovered?: true | undefined;
   /**
-   * The table's key has changed, and a capture has deleted the rows with the old key. In a copy, those can be the same rows as
+   * The table's key has changed, and a repair has deleted the rows with the old key. In a copy, those can be the same rows as
    * the ones with the new key, so all rows must be written again.
    */
   needsAllRows?: true | undefined;
@@ -69,14 +71,12 @@ export class TableEntries {
 
   reportStale(table: TableId, message: string): void {
     const { log, config } = this.context;
-    const command = this.context.tableTopics
+    const subject = qualifiedName(table);
+    const command = config.capture
       ? restartCommand(this.context.connectorName)
-      : snapshotCommand(this.context, qualifiedName(table));
-    const [subject, topics, isRepairing] = [
-      qualifiedName(table),
-      [tableTopic(config, table)],
-      config["stale.rows.handling.mode"] === "snapshot",
-    ];
+      : snapshotCommand(this.context, subject);
+    const topics = [tableTopic(config, table)];
+    const isRepairing = config.capture || this.map.get(subject)?.isRepairing === true;
     const stale = incident("stale-rows", { subject, message, command, isRepairing, topics });
     if (!isRepairing) return reportIncident(log, stale);
     log.info(message);
@@ -86,7 +86,7 @@ export class TableEntries {
   resolve(name: string): void {
     if (this.map.get(name)?.staleBecause ?? this.map.get(name)?.hasBadRow)
       this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
-    this.update(name, { staleBecause: undefined, isCovered: undefined, hasBadRow: undefined });
+    this.update(name, { staleBecause: undefined, isRepairing: undefined, isCovered: undefined, hasBadRow: undefined });
   }
 
   update(name: string, changes: Entry): void {

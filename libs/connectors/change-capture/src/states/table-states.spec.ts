@@ -6,7 +6,7 @@ const TRUNCATION = (states: TableStates) => states.noteTruncated(TABLE);
 const MIGRATION = (states: TableStates) => states.suspect(TABLE, { cause: "It was altered", reach: "changed" });
 const VACUUM = (states: TableStates) =>
   states.suspect(TABLE, { cause: "It was rewritten", reach: "removed", isUnlikely: true });
-const found = (stale?: number, surplus?: number) => ({ stale, surplus, isOrdered: true });
+const found = (stale?: number, surplus?: number) => ({ stale, surplus });
 
 it.each([
   ["a truncation of no rows", [], [TRUNCATION], found(0, 0)],
@@ -29,7 +29,7 @@ it.each([
   } as unknown as StatesContext);
   states.noteCreated(TABLE);
   for (const event of events) event(states);
-  states.judge("public.orders", comparison);
+  states.report("public.orders", comparison);
   expect(keys.map((key) => key.split(":")[0])).toEqual(expected);
 });
 

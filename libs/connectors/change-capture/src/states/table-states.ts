@@ -28,7 +28,7 @@ const KNOWS_EVENTS = "knows-events";
 const NEW_COLUMN_GRACE_MS = 30_000;
 
 export class TableStates {
-  /** Present in the task of a capture. */
+  /** Present unless the connector's keys rule out repairs. Without it, differences are only reported. */
   readonly repairs: Repairs | undefined;
   private tables = new Map<string, TableId>();
   private readonly entries: TableEntries;
@@ -75,10 +75,6 @@ export class TableStates {
         this.isSkipped(name) || this.unstreamed.has(name) ? [] : [[name, tableTopic(this.context.config, table)]],
       ),
     ));
-  }
-
-  private get repairsItself(): boolean {
-    return this.context.config["stale.rows.handling.mode"] === "snapshot";
   }
 
   /** Call it if the connector has no offset. */
@@ -199,10 +195,11 @@ export class TableStates {
   noteTruncated(table: TableId): void {
     if (this.hasEvents(table) === false) return;
     const name = qualifiedName(table);
-    if (this.repairs) return this.suspect(name, { cause: `${name} was truncated`, reach: "removed" });
-    const cause = `${name} was truncated, but its copies keep their rows. For truncate events, set skipped.operations to none`;
+    const cause = this.repairs
+      ? `${name} was truncated`
+      : `${name} was truncated, but its copies keep their rows. For truncate events, set skipped.operations to none`;
     // Only the topic shows whether the table still had any rows.
-    if (this.context.compareTable)
+    if (this.repairs ?? this.context.compareTable)
       this.suspect(name, { cause, reach: "removed", wasEmptied: true, isOnlyRemoval: true });
     else this.reportSurplus(name, { message: `${cause}.` });
   }
@@ -263,41 +260,33 @@ export class TableStates {
   }
 
   /**
-   * Ends a suspicion with the result of the comparison, reports stale and surplus rows, and returns the snapshot that repairs
-   * them, if any. `found` is undefined if the table could not be compared.
+   * Ends a suspicion that no repair follows, and reports stale and surplus rows. `found` is undefined if the table could not be
+   * compared.
    */
-  judge(name: string, found: TopicComparison | undefined): Repair | undefined {
-    const { log, config, properties } = this.context;
+  report(name: string, found: TopicComparison | undefined): void {
+    const { log } = this.context;
     const { cause, reach, isUnlikely, wasEmptied, isOnlyRemoval } = this.entries.get(name)!.suspicion!;
     this.entries.update(name, { suspicion: undefined });
     // A topic can lack rows for other reasons, such as snapshot.mode, and a routine change of a column is not the cause of that.
     const outdated = isUnlikely && reach === "changed" ? (found?.different ?? found?.stale) : found?.stale;
     // The counts of stale rows and of surplus rows in the topic. Undefined means that a count is unknown.
     const [stale, surplus] = [outdated ?? (isOnlyRemoval ? 0 : undefined), found?.surplus];
-    if (stale === undefined && !surplus && isUnlikely && !this.repairsItself)
+    if (stale === undefined && !surplus && isUnlikely)
       return void log.warn(`${cause}. To read its rows again, run: ${snapshotCommand(this.context, name)}`);
     // Other causes, such as skipped.operations, also leave rows in a topic.
     const mayHaveSurplus =
       reach === "removed" && (surplus === undefined ? !isUnlikely : surplus > 0) && this.hasEvents(name) !== false;
-    // A replacement also removes the surplus rows. It needs truncate events, and a topic whose records have one order.
-    const mayReplace =
-      this.repairsItself &&
-      !config["skipped.operations"].includes("t") &&
-      (found?.isOrdered ?? properties["topic.creation.default.partitions"] === "1");
-    const isReplaced = mayHaveSurplus && mayReplace;
-    const reportsSurplus = found || wasEmptied || this.repairsItself;
-    if (mayHaveSurplus && !isReplaced && reportsSurplus) {
+    if (mayHaveSurplus && (found || wasEmptied)) {
       const message = `${cause}. The topic and its copies ${surplus ? `have ${surplus}` : "may have"} rows that the table no longer has.`;
       this.reportSurplus(name, { message });
     }
-    if (stale === 0 && !isReplaced) return void this.entries.resolve(name);
+    if (stale === 0) return void this.entries.resolve(name);
     const table = this.tables.get(name)!;
-    this.entries.update(name, { staleBecause: cause });
+    this.entries.update(name, { staleBecause: cause, isRepairing: undefined });
     this.entries.reportStale(
       table,
       `${cause}. No events describe that, so in the topic and its copies, older rows ${stale !== undefined ? "are" : "may be"} missing or outdated.`,
     );
-    return this.repairsItself ? { table, kind: isReplaced ? "replacement" : undefined } : undefined;
   }
 
   /**
@@ -306,13 +295,17 @@ export class TableStates {
    */
   reviewNewColumns(): Repair[] {
     const repairs: Repair[] = [];
+    const { config, properties } = this.context;
+    const isEager = config.capture || properties["stale.rows.handling.mode"] !== undefined;
     for (const [name, { lacking, suspicion, staleBecause }] of this.entries.all) {
       const table = this.tables.get(name);
       if (!lacking || !table || suspicion || staleBecause || this.requested.has(name)) continue;
-      if (this.repairsItself) {
+      const isOverdue = Date.now() >= (lacking.warnAtMs ?? Infinity);
+      // A sample repeats rows, so by default the table's next change gets the chance to bring the columns.
+      if (this.repairs && (isOverdue || isEager)) {
         repairs.push({ table, kind: "sample" });
         this.entries.update(name, { lacking: undefined });
-      } else if (Date.now() >= (lacking.warnAtMs ?? Infinity)) {
+      } else if (isOverdue) {
         this.entries.update(name, { lacking: { columns: lacking.columns } });
         if (this.hasEvents(name) === false) continue;
         this.context.log.warn(
@@ -331,12 +324,13 @@ export class TableStates {
   noteSnapshotEnd(table: TableId): void {
     const name = qualifiedName(table);
     const { isCovered, suspicion } = this.entries.get(name) ?? {};
-    if (!isCovered || this.repairs) return;
+    if (!isCovered || this.context.config.capture) return;
     // The incident outlasts the entry if the offsets are reset.
     this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
     const remaining = suspicion?.reach === "removed" ? suspicion : undefined;
     this.entries.update(name, {
       staleBecause: undefined,
+      isRepairing: undefined,
       isCovered: undefined,
       lacking: undefined,
       hasSurplus: undefined,
@@ -348,7 +342,7 @@ export class TableStates {
     return this.skipped.has(name);
   }
 
-  private reportSurplus(name: string, cause: { message: string }): void {
+  reportSurplus(name: string, cause: { message: string }): void {
     this.entries.update(name, { hasSurplus: true });
     const table = this.tables.get(name);
     const topics = table && [tableTopic(this.context.config, table)];
@@ -356,7 +350,7 @@ export class TableStates {
   }
 
   private revisionOf(name: string): Pick<TableStatus, "revision"> | undefined {
-    return this.repairs && { revision: this.revisions.get(name) ?? this.firstRevision };
+    return this.context.config.capture ? { revision: this.revisions.get(name) ?? this.firstRevision } : undefined;
   }
 
   private statusOf(name: string): TableStatus {

@@ -61,10 +61,10 @@ export const sinkKeys = {
   },
   "exact.schema.enabled": {
     type: "boolean",
-    default: false,
+    default: true,
     importance: "low",
     documentation:
-      "With `source.connector`, drops the columns that the source drops. From MySQL to MySQL, columns also get the source's types, which its `column.propagate.source.type` must name.",
+      "With `source.connector`, drops the columns that the source drops; an archive sets it to false. From MySQL to MySQL, columns also get the types that the source's `column.propagate.source.type` names.",
   },
   "swap.blocking.timeout.ms": {
     type: "int",

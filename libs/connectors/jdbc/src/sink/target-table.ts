@@ -24,6 +24,7 @@ import { type Change, fieldsWithParameters, type FieldValue, generatedFields, is
 import { acceptanceOf, Misfit } from "./column-fit";
 import type { SinkSettings } from "./config";
 import { mysqlSourceType } from "./schema/mysql-source-types";
+import type { SchemaRecord } from "./schema/schema-records";
 import { isUnknownType, sourceTypeOf, SourceTypes } from "./source-types";
 import { checkUntyped } from "./untyped-events";
 
@@ -105,8 +106,18 @@ export class TargetTable {
 
   /** Whether a new column gets exactly the type that it has in the change's source. */
   hasSourceTypes(change: Change): boolean {
-    const isExact = this.settings["exact.schema.enabled"] && this.database.dialect === "mysql" && isFromMysql(change);
-    return isExact || this.sourceTypes !== undefined;
+    if (this.sourceTypes) return true;
+    const { settings, database } = this;
+    const isExact = settings["exact.schema.enabled"] && Boolean(settings["source.connector"]);
+    const namesTypes = [...change.keys, ...change.others].some(({ schema }) => sourceTypeOf(schema) !== undefined);
+    return isExact && database.dialect === "mysql" && isFromMysql(change) && namesTypes;
+  }
+
+  /** The columns that came from the source, which no longer has them. Columns that the user has added are never included. */
+  droppedColumns({ keys, others }: Change, known: SchemaRecord | undefined): TargetColumn[] {
+    if (!this.settings["exact.schema.enabled"] || known === undefined) return [];
+    const present = new Set([...keys, ...others].map(({ name }) => this.columnOf(name)?.quoted));
+    return known.columns.flatMap(({ name }) => this.columnOf(name) ?? []).filter(({ quoted }) => !present.has(quoted));
   }
 
   columnOf(field: string): TargetColumn | undefined {

@@ -1,9 +1,10 @@
 // Reads the sink's table for `moldau connect verify`. It takes only the names of tables and columns from the sink.
-import { type ComparableRow, ConfigError, type CopyReader, type SinkRecord } from "@moldau/connect";
+import { type ComparableRow, ConfigError, type CopyReader, errorKindOf, type SinkRecord } from "@moldau/connect";
 import { connect, type ConnectionContext } from "../database/connect";
 import type { Database } from "../database/database";
-import { type Change, changeOf, generatedFields } from "../sink/changes";
+import { type Change, changeOf, generatedFields, sourceTableOf } from "../sink/changes";
 import type { SinkSettings } from "../sink/config";
+import { SchemaRecords } from "../sink/schema/schema-records";
 import { TargetTable } from "../sink/target-table";
 import { comparerOf } from "./comparers";
 import { summedCopy } from "./summed-copy";
@@ -28,6 +29,25 @@ export async function openCopy(
   // The end of the job closes the connection, also after an error here.
   const database = await connect(context, { writes: true, hasIsoIntervals: true });
   return readerOf({ context, settings, database }, sample, fields);
+}
+
+async function extraColumnsOf(
+  table: TargetTable,
+  change: Change,
+  { context, settings }: { context: ConnectionContext; settings: SinkSettings },
+): Promise<CopyReader["extraColumns"]> {
+  const written = new Set([...change.keys, ...change.others].map(({ name }) => table.columnOf(name)?.name));
+  const extra = table.allColumns.map(({ name }) => name).filter((name) => !written.has(name));
+  if (extra.length === 0) return undefined;
+  const source = settings["source.connector"] ? sourceTableOf(change) : undefined;
+  const records = new SchemaRecords(table.database, context.connectorName);
+  // An account that may not create the table of these records has none.
+  const known = await (source === undefined ? undefined : records.read(source))?.catch((error: unknown) => {
+    if (errorKindOf(error) === "retriable") throw error;
+    return undefined;
+  });
+  const dropped = table.droppedColumns(change, known).map(({ name }) => name);
+  return { dropped, others: extra.filter((name) => !dropped.includes(name)) };
 }
 
 async function readerOf(
@@ -81,6 +101,7 @@ async function readerOf(
     checksums: summed?.checksums,
     sibling: (...other) => readerOf(target, ...other),
     columns: compared.map(({ name }) => name),
+    extraColumns: await extraColumnsOf(table, first, target),
     async *rows({ withLocators = false, range } = {}) {
       if (!table.exists) return;
       const list = readColumns.map(({ column, comparer }) =>

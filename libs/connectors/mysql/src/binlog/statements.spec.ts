@@ -44,8 +44,7 @@ test.each([
 );
 
 test.each([
-  ["CREATE OR REPLACE TABLE a (b int)", { isReplacing: true, cascades: false }],
-  ["ALTER TABLE a ADD FOREIGN KEY (b) REFERENCES c (d) ON DELETE CASCADE", { cascades: true }],
+  ["CREATE OR REPLACE TABLE a (b int)", { isReplacing: true }],
   ["ALTER TABLE a CONVERT TO CHARACTER SET utf8mb4", { edits: [{ kind: "unicode" }] }],
   ["ALTER TABLE a CONVERT TO CHARSET utf8mb4 COLLATE utf8mb4_bin", { edits: [{ kind: "unicode" }] }],
 ])("what %s does to its table", (sql, change) =>

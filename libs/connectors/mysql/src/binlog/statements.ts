@@ -12,8 +12,6 @@ export interface TableChange {
   readonly isConditional?: boolean;
   /** MariaDB's CREATE OR REPLACE TABLE. */
   readonly isReplacing?: boolean;
-  /** The statement defines a foreign key whose action changes the table's rows. */
-  readonly cascades?: boolean;
 }
 
 export type Statement =
@@ -88,11 +86,10 @@ function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
   const isConditional = tokens.accept("IF");
   tokens.skipAll("NOT", "EXISTS");
   const table = tokens.table();
-  const cascades = /\bON\s+(DELETE|UPDATE)\s+(CASCADE|SET\s)/i.test(tokens.rest);
   if (type === "CREATE")
     return {
       kind: "tables",
-      changes: [{ type, table, isConditional, isReplacing: dropsTables, cascades, edits: parseCreation(tokens) }],
+      changes: [{ type, table, isConditional, isReplacing: dropsTables, edits: parseCreation(tokens) }],
     };
   if (type === "ALTER") {
     const all = parseAlteration(tokens);
@@ -104,10 +101,7 @@ function parseDefinition(type: TableChange["type"], tokens: Tokens): Statement {
     const target = edits.flatMap((edit) => (edit.kind === "move" ? edit.table : [])).at(-1);
     return {
       kind: "tables",
-      changes: [
-        target ? { type, table: target, renamedFrom: table, edits } : { type, table, cascades, edits },
-        ...others,
-      ],
+      changes: [target ? { type, table: target, renamedFrom: table, edits } : { type, table, edits }, ...others],
     };
   }
   const changes: TableChange[] = [{ type, table }];

@@ -16,6 +16,7 @@ export class CapturedTable {
     readonly definition: TableDefinition,
     { capture, modes, origin }: { capture: ChangeCapture; modes: Modes; origin: Origin },
   ) {
+    capture.hiddenColumns.review({ ...definition, capturedColumns: definition.columns.map(({ name }) => name) });
     // A key must be the same in a snapshot and in the binlog.
     const key = capture.keyOf(definition);
     const representations = definition.columns.map((column) =>

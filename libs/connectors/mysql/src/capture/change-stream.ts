@@ -25,7 +25,7 @@ import type { ServerSettings } from "../server/server-settings";
 import { BinlogProgress } from "./binlog-progress";
 import type { CapturedTable } from "./captured-table";
 import { type MappedTable, MappedTables } from "./mapped-tables";
-import { noteCascadingKey, noteMigration, noteStatement } from "./migrations";
+import { noteMigration, noteStatement } from "./migrations";
 import { formatOffset, type Offset } from "./offset";
 import { appendChange, decodeChanges, type RowChange } from "./row-changes";
 import type { Selection } from "./selection";
@@ -262,7 +262,6 @@ export class ChangeStream {
       if (definition && context.config.capture && selection.hasTable(change.table))
         selection.table(definition, "binlog");
       noteMigration(context, selection, { ...change, key: definition?.primaryKey }, `${file}:${pos}`);
-      if (change.cascades && !context.config.capture) noteCascadingKey(context, change.table);
       // The snapshot reads tables in the order of their names, so it would never come back to this one.
       const isPassed = start.snapshot && change.renamedFrom && compareTables(change.table, start.snapshot.table) <= 0;
       if (isPassed && selection.capture.snapshots(change.table)) snapshots?.request(change.table);

@@ -92,21 +92,22 @@ export class MappedTables {
   }
 
   /**
-   * Returns the function that handles the unlogged cascades of the table's changes. A capture checks the child tables, and any
-   * other connector reports an incident, unless the user has set `provide.cascade.metadata`.
+   * Returns the function that handles the unlogged cascades of the table's changes. The child tables are repaired, or else
+   * reported. With `provide.cascade.metadata=false`, the user has chosen to do without.
    */
   private async cascadeReporterOf(definition: TableDefinition): Promise<MappedTable["reportCascades"]> {
     const { catalog, selection, context, settings } = this.options;
     const { namespace } = definition;
     const { states } = selection.capture;
     if (settings.logsCascades) return undefined;
-    if (states.repairs) {
+    const isChosen = context.properties["provide.cascade.metadata"] !== undefined;
+    if (states.repairs && (context.config.capture || context.config["provide.cascade.metadata"] || !isChosen)) {
       if (!this.dependents.has(namespace)) this.dependents.set(namespace, await catalog.dependents(namespace));
       if (!this.foreignKeys.has(namespace)) this.foreignKeys.set(namespace, await catalog.foreignKeys(namespace));
       const keys = { dependents: this.dependents.get(namespace)!, foreignKeys: this.foreignKeys.get(namespace)! };
       return cascadeSuspector(selection, definition, keys);
     }
-    if (context.properties["provide.cascade.metadata"] !== undefined) return undefined;
+    if (isChosen) return undefined;
     if (!this.dependents.has(namespace))
       this.dependents.set(
         namespace,

@@ -3,7 +3,7 @@
  * marks the table as *suspect* if its topic may no longer match it, so that the two are compared. A suspicion's `reach` is
  * `changed` if only values may differ, and `removed` if the topic may also have keys that the table no longer has.
  */
-import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
+import { qualifiedName } from "@moldau/connectors-change-capture";
 import type { TableChange } from "../binlog/statements";
 import type { TableEdit } from "../binlog/table-edits";
 import type { ReadContext } from "../config";
@@ -83,18 +83,6 @@ export function noteMigration(
     if (selection.capture.capturesColumn(table, edit.name))
       states.noteNewColumn(table, edit.name, { hasValues: edit.kind === "column" && edit.fill !== "null" });
   }
-}
-
-/** The advice is the same for all tables, so a connector gives it once. */
-export function noteCascadingKey(
-  { properties, log, state }: Pick<ReadContext, "properties" | "log" | "state">,
-  table: TableId,
-): void {
-  if (properties["provide.cascade.metadata"] !== undefined || state?.get("knows-cascades")) return;
-  state?.set("knows-cascades", "true");
-  log.warn(
-    `${qualifiedName(table)} has a new foreign key with a cascading action. MariaDB and MySQL before 9.6 do not log such actions, so its topic lacks them. Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys.`,
-  );
 }
 
 /** Notes a change that was logged as a statement. It concerns each captured table whose name occurs in it. */

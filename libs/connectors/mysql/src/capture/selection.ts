@@ -1,7 +1,7 @@
 import {
   ChangeCapture,
   includedNames,
-  tableTopic,
+  qualifiedName,
   type StatesContext,
   type TableId,
 } from "@moldau/connectors-change-capture";
@@ -12,7 +12,6 @@ import { isSystemDatabase } from "../server/catalog";
 import { CapturedTable } from "./captured-table";
 import { SchemaChanges } from "./schema-changes";
 import { SourceInfo } from "./source-info";
-import { zeroDateReporter } from "./zero-dates";
 
 /** What the configuration captures, and the records that it becomes. */
 export interface Selection {
@@ -42,19 +41,22 @@ export function createSelection(
   });
   const includesDatabase = includedNames(config, "database");
   const { sourcePartition } = capture;
-  let hasAdjusted = false;
-  const onYearAdjusted = (): void => {
-    if (!hasAdjusted)
-      log?.warn(
+  const warned = new Set<string>();
+  const warnOnce = (message: string): void => {
+    if (!warned.has(message)) log?.warn(message);
+    warned.add(message);
+  };
+  const modesOf = (table: TableId): Modes => ({
+    ...config,
+    onYearAdjusted: () =>
+      warnOnce(
         "Dates before the year 100 are captured as dates between 1970 and 2069. To keep them, set enable.time.adjuster=false.",
-      );
-    hasAdjusted = true;
-  };
-  const modesOf = (table: TableId): Modes => {
-    const isReported = log && config["zero.date.handling.mode"] === "report";
-    const onZeroDateReplaced = isReported ? zeroDateReporter(log, table, tableTopic(config, table)) : undefined;
-    return { ...config, onYearAdjusted, onZeroDateReplaced };
-  };
+      ),
+    onZeroDateReplaced: (column) =>
+      warnOnce(
+        `${qualifiedName(table)}.${column} has zero or partial dates, which events replace, because zero.date.handling.mode is substitute.`,
+      ),
+  });
   return {
     capture,
     source,

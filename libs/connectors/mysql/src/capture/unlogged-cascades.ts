@@ -1,7 +1,7 @@
 /**
- * MySQL logs no rows for the actions of foreign keys, so the topics of child tables miss them. A plain connector reports that
- * as an incident (`cascadeReporter`). A capture, which keeps its topics equal to its tables, marks the child tables as suspect
- * instead, so that they are compared with their topics (`cascadeSuspector`). A *dependent* is a table with a foreign key, and
+ * MySQL logs no rows for the actions of foreign keys, so the topics of child tables miss them. A connector marks the child tables as
+ * suspect, so that their topics are repaired (`cascadeSuspector`). If its keys rule out repairs, it reports an incident
+ * instead (`cascadeReporter`). A *dependent* is a table with a foreign key, and
  * a *link* is such a key with its columns.
  */
 import { isDeepStrictEqual } from "node:util";
@@ -46,7 +46,7 @@ export function cascadeReporter(
   };
 }
 
-/** Lets a capture check the tables that a change of `parent` may have reached, at any depth. */
+/** Lets the connector check the tables that a change of `parent` may have reached, at any depth. */
 export function cascadeSuspector(
   selection: Pick<Selection, "capture" | "hasTable">,
   parent: TableDefinition,

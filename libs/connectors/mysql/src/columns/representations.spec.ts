@@ -1,4 +1,5 @@
-import type { Flavor } from "../config";
+import { requireConfig } from "@moldau/connect";
+import { type Flavor, mysqlConfig } from "../config";
 import { parseColumn } from "./parse-column";
 import { type Modes, representationOf } from "./representations";
 import { textReader } from "./text-values";
@@ -9,20 +10,18 @@ const modes: Modes = {
   "binary.handling.mode": "hex",
   "bigint.unsigned.handling.mode": "long",
   "enable.time.adjuster": true,
+  "zero.date.handling.mode": "substitute",
 };
 
 function columnOf(
   type: string,
-  { flavor = "mysql" as Flavor, constant = null as string | null, nullable = "YES" } = {},
+  { flavor = "mysql" as Flavor, constant = null as string | null, nullable = "YES", own = modes } = {},
 ) {
   const row = { name: "c", type, nullable, default: constant, charset: null, collation: null, extra: "" };
   const column = parseColumn(row, flavor);
-  const replacements: string[] = [];
-  const onZeroDateReplaced = (_column: string, replacement: string) => void replacements.push(replacement);
-  const { schema, convert } = representationOf(column, { ...modes, onZeroDateReplaced }, "snapshot");
+  const { schema, convert } = representationOf(column, own, "snapshot");
   return {
     schema,
-    replacements,
     valueOf: (text: string) => convert(textReader(column)(Buffer.from(text), 0, Buffer.byteLength(text))),
   };
 }
@@ -57,17 +56,27 @@ test("a zero date in a column without nulls becomes the default, or the epoch", 
   expect(columnOf("date", { nullable: "NO" }).valueOf("0000-00-00")).toBe(0);
 });
 
-test.each([
-  ["date", "NO", "0000-00-00", ["default"]],
-  ["date", "YES", "0000-00-00", ["null"]],
-  ["timestamp", "YES", "0000-00-00 00:00:00", ["null"]],
-  ["date", "YES", "1985-00-00", ["partial"]],
-  ["datetime", "YES", "0000-00-00 12:30:00", ["partial"]],
-  ["date", "YES", "1970-01-01", []],
-])("%s, nullable %s: %s is reported as %j", (type, nullable, text, expected) => {
-  const { valueOf, replacements } = columnOf(type, { nullable, constant: "0000-00-00" });
-  valueOf(text);
-  expect(replacements).toEqual(expected);
+describe("by default", () => {
+  const own = requireConfig(
+    { config: mysqlConfig },
+    { "database.hostname": "h", "database.user": "u", "topic.prefix": "p" },
+  );
+
+  test.each([
+    ["date", "0001-01-01", -719_162],
+    ["date", "0000-00-00", null],
+    ["timestamp", "0000-00-00 00:00:00", null],
+  ])("%s %s is %s", (type, text, value) => expect(columnOf(type, { own }).valueOf(text)).toBe(value));
+
+  test.each([
+    ["date", "NO", "0000-00-00"],
+    ["timestamp", "NO", "0000-00-00 00:00:00"],
+    ["date", "YES", "1985-00-00"],
+    ["datetime", "YES", "0000-00-00 12:30:00"],
+  ])("%s, nullable %s: %s is rejected", (type, nullable, text) => {
+    const { valueOf } = columnOf(type, { own, nullable, constant: "0000-00-00" });
+    expect(() => valueOf(text)).toThrow("zero.date.handling.mode");
+  });
 });
 
 test("a value that its schema cannot hold is an error", () => {

@@ -30,13 +30,11 @@ export type Modes = Pick<
   | "binary.handling.mode"
   | "bigint.unsigned.handling.mode"
   | "enable.time.adjuster"
+  | "zero.date.handling.mode"
 > & {
   onYearAdjusted?(): void;
-  onZeroDateReplaced?: ((column: string, replacement: ZeroDateReplacement) => void) | undefined;
+  onZeroDateReplaced?(column: string): void;
 };
-
-/** `partial`: null replaces a date of which some parts are known, such as `1985-00-00`. */
-export type ZeroDateReplacement = "default" | "null" | "partial";
 
 /** Debezium writes the fraction of a TIMESTAMP with all its digits, except in snapshots. */
 export type Origin = "snapshot" | "binlog";
@@ -108,9 +106,9 @@ const factories: { [K in Kind]: Factory<K> } = {
 };
 
 /**
- * Returns a column's schema, with its optionality and default, and the conversion of its values. A zero date such as
- * 0000-00-00 becomes null, or in a NOT NULL column the default or the epoch. The conversion throws a DataError for a value
- * that does not fit.
+ * Returns a column's schema, with its optionality and default, and the conversion of its values. The zero date
+ * 0000-00-00 becomes null, because both mean that there is no date. The conversion throws a DataError for a value that does not
+ * fit.
  */
 export function representationOf(column: ColumnDefinition, modes: Modes, origin: Origin): Representation<RawValue> {
   const kind = kindOf(column);
@@ -134,8 +132,12 @@ export function representationOf(column: ColumnDefinition, modes: Modes, origin:
 
   const substitute = (raw: RawValue): Value => {
     const isPartial = kind !== "timestamp" && hasParts(raw as LocalDateTime);
-    const loss = isPartial ? "partial" : "null";
-    modes.onZeroDateReplaced?.(column.name, column.nullable ? loss : "default");
+    if (column.nullable && !isPartial) return null;
+    if (modes["zero.date.handling.mode"] !== "substitute") {
+      const problem = isPartial ? "The month or the day is zero" : "It is a zero date, and the column is NOT NULL";
+      throw new DataError(`${problem}. Correct the row, or set zero.date.handling.mode to substitute.`);
+    }
+    modes.onZeroDateReplaced?.(column.name);
     return column.nullable ? null : (defaultValue ?? epoch);
   };
   return {

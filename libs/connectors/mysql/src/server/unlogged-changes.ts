@@ -1,8 +1,7 @@
 // The changes of captured tables that the server's binlog will lack, although the snapshot has their rows.
 import { qualifiedName, type TableId } from "@moldau/connectors-change-capture";
 import type { Selection } from "../capture/selection";
-import type { ConnectorContext } from "../config";
-import { Catalog, SYSTEM_DATABASES } from "./catalog";
+import { SYSTEM_DATABASES } from "./catalog";
 import type { Connection } from "./connection";
 import { isRejection } from "./packets";
 import { binlogStatus } from "./positions";
@@ -12,15 +11,10 @@ const NAMES_MAX = 10;
 
 /** Returns warnings. `tables` are the captured ones. */
 export async function unloggedChanges(
-  {
-    context,
-    connection,
-    settings,
-    selection,
-  }: { context: ConnectorContext; connection: Connection; settings: ServerSettings; selection: Selection },
+  { connection, settings, selection }: { connection: Connection; settings: ServerSettings; selection: Selection },
   tables: readonly TableId[],
 ): Promise<string[]> {
-  const warnings = [...selection.capture.warningsFor(tables), ...(await unmatchedPatterns(connection, selection))];
+  const warnings = [...selection.capture.warningsFor(tables), ...(await checkPatterns(connection, selection))];
   const warnAbout = (names: readonly string[], text: string): void => {
     if (names.length > 0) warnings.push(`${text}: ${[...new Set(names)].slice(0, NAMES_MAX).join(", ")}.`);
   };
@@ -50,29 +44,21 @@ export async function unloggedChanges(
     );
   }
 
-  if (context.properties["provide.cascade.metadata"] !== undefined || settings.logsCascades) return warnings;
-  for (const namespace of [...new Set(tables.map((table) => table.namespace))].slice(0, NAMES_MAX)) {
-    const children = await new Catalog(connection, settings.flavor).dependents(namespace);
-    warnAbout(
-      children.filter((id) => selection.hasTable(id)).map(qualifiedName),
-      "The server does not log the cascading actions of foreign keys, so the topics of these tables lack them. Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys",
-    );
-  }
   return warnings;
 }
 
-function unmatchedPatterns(connection: Connection, selection: Selection): Promise<string[]> {
+function checkPatterns(connection: Connection, selection: Selection): Promise<string[]> {
   const describe = async () => {
     const columns = await connection.query<TableId & { field: string }>(
       "SELECT TABLE_SCHEMA AS namespace, TABLE_NAME AS name, COLUMN_NAME AS field FROM information_schema.COLUMNS WHERE TABLE_SCHEMA NOT IN (?)",
       [SYSTEM_DATABASES],
     );
-    return columns.map(({ field, ...table }) => ({
-      ...table,
-      capturedColumns: selection.hasTable(table) ? [field] : [],
-    }));
+    return Array.from(Map.groupBy(columns, qualifiedName).values(), (rows) => {
+      const table = { namespace: rows[0]!.namespace, name: rows[0]!.name };
+      return { ...table, capturedColumns: selection.hasTable(table) ? rows.map(({ field }) => field) : [] };
+    });
   };
-  return selection.capture.unmatchedPatterns(describe, SYSTEM_DATABASES);
+  return selection.capture.checkPatterns(describe, SYSTEM_DATABASES);
 }
 
 async function isReplica(connection: Connection, { flavor }: ServerSettings): Promise<boolean> {

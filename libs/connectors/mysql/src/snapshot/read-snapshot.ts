@@ -5,7 +5,7 @@
  * A read view does not survive a restart. To continue, the task opens a new one, brings the rows that it has already read to
  * the new view's position with the binlog (`catchUp`), and then reads the remaining rows from that view.
  *
- * A capture (a connector with `tableTopics`, which repairs its own topics) never makes a migration wait. It ends its view
+ * A connector with `tableTopics`, which repairs its own topics, never makes a migration wait. It ends its view
  * instead, and continues in the same way. It leaves a table that stays locked to an incremental snapshot, and with
  * `snapshot.initial.incremental` all tables that allow one.
  */
@@ -26,7 +26,7 @@ import { Errno, hasErrno, isRejection } from "../server/packets";
 import { chunkedRows, MigratedError } from "./chunked-rows";
 import { KeyOrder } from "./key-order";
 import { ReadRowsFilter } from "./read-rows-filter";
-import { openReadView, type ReadView } from "./read-view";
+import { needsLock, openReadView, type ReadView } from "./read-view";
 import { reportRepeatedChanges } from "./repeated-changes";
 import { snapshotProvenance, SnapshotRecords } from "./snapshot-records";
 import { lockTable, openTableLocks, type TableLocks } from "./table-locks";
@@ -61,7 +61,12 @@ async function* readInOneView(
   let locks: TableLocks | undefined;
   try {
     const listTables = async () => (await catalog.tables()).filter((id) => selection.hasTable(id));
-    const view = await openReadView(connection, { context, settings, listTables });
+    const view = await openReadView(connection, {
+      context,
+      settings,
+      listTables,
+      needsLock: () => needsLock(task, { repairs: context.tableTopics !== undefined }),
+    });
     locks = context.tableTopics && (await openTableLocks(task, connection));
     const history = await openHistory(task, interrupted ?? view.position);
     const viewOffset = context.isDryRun ? view.position : await withFileId(task, view.position);
@@ -87,7 +92,7 @@ async function* readInOneView(
         ? await postponeTables(task, unread, { progress, isOnlyLocked: !isIncremental })
         : unread;
     // Without a lock, MySQL's view can contain changes that the binlog then repeats.
-    if (context.tableTopics) task.snapshots.noteReplay();
+    if (context.config.capture) task.snapshots.noteReplay();
     selection.capture.states.publish(remaining);
     // A successor without this offset would start at a later position, and miss the deletes and the DDL in between.
     records.checkpoint(progress, { isBarrier: true });
@@ -138,7 +143,9 @@ function choosesIncremental({ context }: Task): boolean {
   const isWanted = context.config["snapshot.initial.incremental"];
   if (!context.tableTopics) {
     if (isWanted && !context.isDryRun)
-      context.log.warn("snapshot.initial.incremental has no effect, because this is not a capture.");
+      context.log.warn(
+        "snapshot.initial.incremental has no effect, because this connector does not repair its topics.",
+      );
     return false;
   }
   return isWanted;
@@ -195,7 +202,7 @@ async function orderToContinue(task: Task, { table, key }: SnapshotProgress) {
 /** Undefined if the table must be read in one statement. A capture prefers a repeated row to a migration that waits. */
 function orderOf({ context, selection }: Task, definition: TableDefinition): KeyOrder | undefined {
   const order = selection.capture.snapshotOverride(definition) === undefined ? KeyOrder.of(definition) : undefined;
-  return order?.hasUnclearMembers && context.isExactlyOnce && !context.tableTopics ? undefined : order;
+  return order?.hasUnclearMembers && context.isExactlyOnce && !context.config.capture ? undefined : order;
 }
 
 function catchUp(
@@ -221,7 +228,7 @@ async function* readTable(
   task: Task,
   options: {
     connection: Connection;
-    /** Only a capture manages its locks. */
+    /** Undefined if migrations wait for the snapshot. */
     locks: TableLocks | undefined;
     id: TableId;
     after: readonly string[] | undefined;

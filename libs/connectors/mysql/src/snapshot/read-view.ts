@@ -1,7 +1,8 @@
 // Starts a transaction that sees the database exactly as it is at a known binlog position.
 import { ConfigError } from "@moldau/connect";
 import type { DumpStart } from "../binlog/dump";
-import type { MysqlConfig, ReadContext } from "../config";
+import type { Task } from "../capture/task";
+import type { ConnectorContext, ReadContext } from "../config";
 import type { ListedTable } from "../server/catalog";
 import { connect } from "../server/connect";
 import type { Connection } from "../server/connection";
@@ -20,15 +21,33 @@ export interface ReadViewOptions {
   readonly context: ReadContext;
   readonly settings: ServerSettings;
   listTables(this: void): Promise<ListedTable[]>;
+  needsLock(this: void): Promise<boolean>;
 }
 
 /** MySQL writes a transaction to the binlog shortly before other sessions see it. */
 const COMMIT_WAIT_MS = 1000;
 const DENIED = [Errno.specificAccessDenied, Errno.accessDenied, Errno.databaseAccessDenied];
 
-/** A capture takes no lock. Its tables have keys, so a change that appears twice does no harm. */
-export function locksForSnapshot(config: MysqlConfig): boolean {
-  return !config.capture && config["snapshot.locking.mode"] !== "none";
+/**
+ * Whether MySQL's snapshot blocks writes at its start. Without the lock, a change at that moment can appear twice, which does no
+ * harm in a table with a key.
+ */
+export async function needsLock(
+  {
+    context: { config, properties },
+    catalog,
+    selection,
+  }: Pick<Task, "catalog" | "selection"> & { context: ConnectorContext },
+  { repairs }: { repairs: boolean },
+): Promise<boolean> {
+  const mode = config["snapshot.locking.mode"];
+  if (config.capture || mode === "none") return false;
+  if (mode !== undefined || !repairs || properties["exactly.once.support"]?.trim() === "required") return true;
+  for (const id of (await catalog.tables()).filter((each) => selection.hasTable(each))) {
+    const definition = await catalog.table(id);
+    if (definition?.primaryKey.length === 0 && !config["skip.tables.without.key"]) return true;
+  }
+  return false;
 }
 
 export async function openReadView(connection: Connection, options: ReadViewOptions): Promise<ReadView> {
@@ -41,7 +60,7 @@ export async function openReadView(connection: Connection, options: ReadViewOpti
     await begin();
     return { tables: await listTables(), position: await positionOfReadView(connection) };
   }
-  if (!locksForSnapshot(context.config) || context.isDryRun) {
+  if (context.isDryRun || !(await options.needsLock())) {
     const position = await endOfBinlog(connection, settings);
     if (!context.isDryRun) await context.sleep(COMMIT_WAIT_MS);
     await begin();

@@ -2,10 +2,11 @@
 // a time and waits for no lock, so it cannot deadlock with a migration, and a table that fails does not affect the others.
 import type { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
+import { identifier, literal } from "../connection/sql";
 import type { TableScope } from "../events/task-scope";
 import { isRestoring } from "./activity";
 import { alteration, creation, findPublication, memberChanges, type Publication } from "./publication";
-import { publicationDenied, publicationStatement } from "./publication";
+import { CREATOR_COMMENT, publicationDenied, publicationStatement } from "./publication";
 import { type ListedTable, listTables } from "./tables";
 import { chooseIdentities } from "./unique-identities";
 
@@ -52,7 +53,9 @@ export async function alignPublication(
     // A capture that has run before can continue with a publication that has no tables.
     const statementForAdministrator =
       config.capture && occasion === "restart" ? creation(scope) : publicationStatement(scope, undefined, all)!;
-    if ((await attempt(connection, creation(scope))) === "denied") throw publicationDenied(statementForAdministrator);
+    const comment = `COMMENT ON PUBLICATION ${identifier(config["publication.name"])} IS ${literal(CREATOR_COMMENT)}`;
+    const outcome = await attempt(connection, `${creation(scope)}; ${comment}`);
+    if (outcome === "denied") throw publicationDenied(statementForAdministrator);
   }
 
   // Publishing a table without a usable replica identity makes the application's updates fail, so a review adds no such table.

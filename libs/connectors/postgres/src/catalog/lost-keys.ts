@@ -8,7 +8,7 @@ import type { Connection } from "../connection/connection";
 import { codeOf } from "../connection/remedies";
 import type { TableScope } from "../events/task-scope";
 import type { Lsn } from "../lsn";
-import { alteration, isOwnPublication, type Publication } from "./publication";
+import { alteration, isOwnPublication, type Publication, publicationMode } from "./publication";
 import { REJECTION_CAUSE, REJECTIONS } from "./rejections";
 import { FIRST_USER_OID, type ListedTable } from "./tables";
 
@@ -77,7 +77,7 @@ export async function withdrawRejecting(
   connection: Connection,
   { publication, all }: { publication: Publication | undefined; all: readonly ListedTable[] },
 ): Promise<void> {
-  const managesTables = config.capture && config["publication.autocreate.mode"] === "filtered";
+  const managesTables = config.capture && publicationMode(config, publication) === "filtered";
   if (!managesTables || publication === undefined || !isOwnPublication(config, publication)) return;
   // A restricted table is not removed, because it would later be added again without its column list and its row filter.
   const isRemovable = (oid: number) =>

@@ -42,7 +42,7 @@ export async function reviewPublication(
   }
   const { all, existing } = alignment;
   if (occasion !== "review")
-    for (const warning of await unmatchedPatterns(scope, connection, { all, publication: existing }))
+    for (const warning of await checkPatterns(scope, connection, { all, publication: existing }))
       scope.warnOnce(warning);
   return reportAlignment(scope, connection, alignment, occasion);
 }
@@ -189,8 +189,8 @@ function unpublishedTables(scope: TableScope, publication: Publication, all: rea
   );
 }
 
-/** Warnings about exclusions and masks that match nothing. */
-export function unmatchedPatterns(
+/** Returns warnings about exclusions that match nothing. @throws ConfigError if one that hides a column does */
+export function checkPatterns(
   { capture, config }: TableScope,
   connection: Connection,
   { all, publication }: { all: readonly ListedTable[]; publication: Publication | undefined },
@@ -204,7 +204,7 @@ export function unmatchedPatterns(
     const columns = new Map(rows.map(({ oid, names }) => [oid, names]));
     return tables.map((table) => ({ ...table, capturedColumns: columns.get(table.oid) ?? [] }));
   };
-  return capture.unmatchedPatterns(describe, ["pg_catalog", "information_schema"]);
+  return capture.checkPatterns(describe, ["pg_catalog", "information_schema"]);
 }
 
 /** Returns warnings about problems that a user would otherwise notice only through missing events or failing statements. */

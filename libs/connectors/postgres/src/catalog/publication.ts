@@ -22,6 +22,24 @@ export interface Publication {
   readonly hasGeneratedColumns: boolean;
   /** The database has another logical slot, whose reader may use this publication too. */
   readonly mayBeShared: boolean;
+  /** It has `CREATOR_COMMENT`. */
+  readonly wasCreatedByConnector: boolean;
+}
+
+/** Distinguishes the publications of connectors from those whose tables an administrator has chosen. */
+export const CREATOR_COMMENT = "Moldau's change capture keeps the tables of this publication up to date.";
+
+/** `publication.autocreate.mode`, or the mode that publishes only the captured tables and changes no administrator's choice. */
+export function publicationMode(
+  config: PostgresConfig,
+  existing: Publication | undefined,
+): NonNullable<PostgresConfig["publication.autocreate.mode"]> {
+  const mode = config["publication.autocreate.mode"];
+  if (mode !== undefined) return mode;
+  if (existing) return existing.wasCreatedByConnector && !existing.hasAllTables ? "filtered" : "all_tables";
+  const lists = ["table.include.list", "table.exclude.list", "schema.include.list", "schema.exclude.list"] as const;
+  // FOR ALL TABLES also has the first changes of a new table.
+  return lists.some((key) => config[key]?.length) ? "filtered" : "all_tables";
 }
 
 export async function findPublication(
@@ -57,9 +75,10 @@ export async function findPublication(
        ARRAY(SELECT op FROM (VALUES ('c', pubinsert), ('u', pubupdate), ('d', pubdelete), ('t', pubtruncate)) o(op, sent)
          WHERE NOT sent) AS skipped,
        (to_json(p)->>'pubgencols' = 's') IS TRUE AS "hasGeneratedColumns",
-       EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database() AND slot_name <> $2) AS "mayBeShared"
+       EXISTS (SELECT FROM pg_replication_slots WHERE database = current_database() AND slot_name <> $2) AS "mayBeShared",
+       (obj_description(p.oid, 'pg_publication') = $3) IS TRUE AS "wasCreatedByConnector"
      FROM pg_publication p WHERE pubname = $1`,
-    [config["publication.name"], config["slot.name"]],
+    [config["publication.name"], config["slot.name"], CREATOR_COMMENT],
   );
   return publication;
 }
@@ -98,7 +117,7 @@ export function isSkipped(config: PostgresConfig, publication: Publication | und
   if (!table.hasReplicaIdentity) return true;
   // Once such a table is published, its inserts have events, and leaving out its older rows would spare nothing.
   const choosesTables =
-    config["publication.autocreate.mode"] === "filtered" && config["snapshot.mode"] !== "initial_only";
+    publicationMode(config, publication) === "filtered" && config["snapshot.mode"] !== "initial_only";
   return table.rejection !== undefined && choosesTables && !publication?.tableOids.includes(table.oid);
 }
 
@@ -144,7 +163,7 @@ export function memberChanges(
   existing: Publication | undefined,
   { all, mayAdd = () => true }: { all: readonly ListedTable[]; mayAdd?: (table: ListedTable) => boolean },
 ): Record<"added" | "dropped", ListedTable[]> {
-  const isManaged = scope.config["publication.autocreate.mode"] === "filtered" && !existing?.hasAllTables;
+  const isManaged = publicationMode(scope.config, existing) === "filtered" && !existing?.hasAllTables;
   const tables = isManaged ? wantedMembers(scope, existing, { all, mayAdd }) : [];
   const [members, published] = [new Set(existing?.memberOids), new Set(existing?.tableOids)];
   const added = tables.filter(({ oid }) => !members.has(oid) && !published.has(oid));
@@ -192,7 +211,7 @@ export function creation(scope: TableScope, tables: readonly ListedTable[] = [])
     ...(scope.serverVersion >= 180_000 ? ["publish_generated_columns = stored"] : []),
   ];
   const options = settings.length > 0 ? ` WITH (${settings.join(", ")})` : "";
-  switch (config["publication.autocreate.mode"]) {
+  switch (publicationMode(config, undefined)) {
     case "all_tables":
       return `CREATE PUBLICATION ${name} FOR ALL TABLES${options}`;
     case "no_tables":
@@ -213,7 +232,7 @@ export function expectedPublication(
   all: readonly ListedTable[],
 ): Publication {
   const { config } = scope;
-  const mode = config["publication.autocreate.mode"];
+  const mode = publicationMode(config, existing);
   if (existing && (mode !== "filtered" || existing.hasAllTables)) return existing;
   const hasAllTables = mode === "all_tables";
   const listedTables = () =>
@@ -226,6 +245,7 @@ export function expectedPublication(
     restrictedOids: [],
     skipped: [],
     mayBeShared: false,
+    wasCreatedByConnector: true,
     hasGeneratedColumns: scope.serverVersion >= 180_000,
     ...existing,
     hasAllTables,

@@ -5,9 +5,8 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, formatJson, type Schema, type Value } from "@moldau/connect";
-import { qualifiedName, type Row, type TableEvents, type TableId, tableTopic } from "@moldau/connectors-change-capture";
+import { qualifiedName, type Row, type TableEvents, type TableId } from "@moldau/connectors-change-capture";
 import { Placeholder } from "@moldau/connectors-kit";
-import { incident } from "@moldau/problems";
 import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
 import { type ColumnType, columnType, unknownType } from "../types/column-type";
@@ -48,14 +47,15 @@ export class CapturedTable {
   readonly keyIndexes: readonly number[];
   readonly usedIndexes: ReadonlySet<number>;
   readonly columns: readonly MappedColumn[];
-  /** A sentence for each column with data that records lack. */
-  private readonly omissions: string[] = [];
 
   constructor(
     private readonly scope: TableScope,
     readonly table: TableVersion,
     types: CatalogTypes,
   ) {
+    const names = [...table.columns, ...table.current.unpublished].map(({ name }) => name);
+    if (scope.capture.captures(table))
+      scope.capture.hiddenColumns.review({ ...table, capturedColumns: [...new Set(names)] });
     this.columns = table.columns.flatMap((column, index) => this.mapColumn(column, index, types) ?? []);
     // The events are created twice, because only their first layout shows which columns are used.
     this.events = this.createEvents();
@@ -66,7 +66,6 @@ export class CapturedTable {
     this.columns = this.columns.filter(({ index }) => this.usedIndexes.has(index));
     this.events = this.createEvents();
     this.warnOfLosses();
-    this.reportOmissions();
   }
 
   /**
@@ -147,26 +146,6 @@ export class CapturedTable {
     }
   }
 
-  private noteUnmapped({ name, typeName }: Pick<MappedColumn, "name" | "typeName">): void {
-    const { scope, table } = this;
-    const message = `The column ${name} of ${qualifiedName(table)} is left out, because its type ${typeName} has no mapping.`;
-    scope.warnOnce(`${message} Set include.unknown.datatypes to true to receive its text.`);
-    const isGenerated = table.current.columns.some((column) => column.name === name && column.isGenerated);
-    // A generated column holds no data of its own.
-    if (!isGenerated) this.omissions.push(message);
-  }
-
-  /** One message names all columns, so that only another column opens the acknowledged incident again. */
-  private reportOmissions(): void {
-    const { scope, table, omissions } = this;
-    const { log, properties } = scope.context;
-    if (omissions.length === 0 || properties["include.unknown.datatypes"] !== undefined) return;
-    const topics = [tableTopic(scope.config, table)];
-    log.incidents?.open(
-      incident("omitted-columns", { subject: qualifiedName(table), message: omissions.join(" "), topics }),
-    );
-  }
-
   /**
    * Returns the value of a column without text. Undefined makes the event use the placeholder for a large value that was not
    * sent.
@@ -196,7 +175,10 @@ export class CapturedTable {
     // Without one of its columns, a key would not be unique.
     if (config["include.unknown.datatypes"] || this.table.key.includes(name)) type ??= unknownType(config);
     if (type === undefined) {
-      if (capture.capturesColumn(this.table, name)) this.noteUnmapped({ name, typeName });
+      if (capture.capturesColumn(this.table, name))
+        this.scope.warnOnce(
+          `The column ${name} of ${qualifiedName(this.table)} is left out, because its type ${typeName} has no mapping. Set include.unknown.datatypes to true to receive its text.`,
+        );
       return undefined;
     }
     if (defaultExpression?.startsWith("nextval(")) typeName = SERIAL_NAMES.get(typeName) ?? typeName;

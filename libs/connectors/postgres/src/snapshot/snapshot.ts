@@ -12,7 +12,7 @@ import {
   type SnapshotMarker,
   type TableId,
 } from "@moldau/connectors-change-capture";
-import { findPublication, isSkipped, listOf, reportedTables } from "../catalog/publication";
+import { findPublication, isSkipped, listOf, publicationMode, reportedTables } from "../catalog/publication";
 import type { ExportedSnapshot } from "../catalog/slot";
 import { type ListedTable, listTables } from "../catalog/tables";
 import { Connection } from "../connection/connection";
@@ -39,8 +39,8 @@ const lockOf = (table: TableId): string => `SELECT FROM ${tableIdentifier(table)
 type SnapshotScope = TaskScope & { readonly snapshots?: Pick<IncrementalSnapshots<Lsn>, "request"> };
 
 /**
- * A read-only transaction in which the remaining rows of the captured tables are read. A capture neither waits for a table nor
- * makes a migration wait. It leaves the rows that it cannot read here to incremental snapshots, which run beside the stream.
+ * A read-only transaction in which the remaining rows of the captured tables are read. A connector that repairs its topics
+ * neither waits for a table nor makes a migration wait. It leaves the rows that it cannot read here to incremental snapshots, which run beside the stream.
  */
 export class Snapshot {
   /** Without a name, the snapshot is not tied exactly to `lsn`, and no stream can follow it. */
@@ -64,10 +64,7 @@ export class Snapshot {
   private readonly scansWithRows: TableScan[] = [];
   /** The tables whose rows are still to be read, each with the key of the last row that was. */
   private readonly unread = new Map<number, { readonly table: ListedTable; after?: ChunkKey }>();
-  /**
-   * Only a capture, a connector that repairs its own topics, has a watch. It ends this transaction when a migration waits for
-   * its locks.
-   */
+  /** Ends this transaction when a migration waits for its locks. */
   private watch: BlockingWatch | undefined;
   private provenance: Provenance = { time: eventTime(Date.now() * 1000), txId: null };
 
@@ -109,11 +106,13 @@ export class Snapshot {
     const publication = await findPublication(connection, scope.config);
     const tables = reportedTables(all, publication, scope.config);
     scope.capture.states.list(tables.filter((table) => scope.capture.captures(table)));
-    const isCapture = scope.capture.states.repairs !== undefined;
     // A table is read when it joins the publication.
     const published = new Set(publication?.tableOids);
     const joinsLater = ({ oid, isLogged }: ListedTable) =>
-      isCapture && scope.config["publication.autocreate.mode"] === "filtered" && isLogged && !published.has(oid);
+      scope.config.capture &&
+      publicationMode(scope.config, publication) === "filtered" &&
+      isLogged &&
+      !published.has(oid);
     const remaining = tables.filter(
       (table) =>
         table.oid >= progress.tableOid &&
@@ -122,9 +121,12 @@ export class Snapshot {
         !joinsLater(table),
     );
     for (const table of remaining) this.unread.set(table.oid, { table });
-    if (isCapture) this.watch = await BlockingWatch.start(scope, connection);
+    // Only a table with a key can be read incrementally.
+    const givesWay =
+      scope.capture.states.repairs && (scope.config.capture || remaining.every(({ hasPlainKey }) => hasPlainKey));
+    if (givesWay) this.watch = await BlockingWatch.start(scope, connection);
     try {
-      await (isCapture ? this.lockOrPostpone(remaining) : this.lock(remaining.filter(({ isReadable }) => isReadable)));
+      await (givesWay ? this.lockOrPostpone(remaining) : this.lock(remaining.filter(({ isReadable }) => isReadable)));
       await this.planScans();
     } catch (error) {
       await this.giveWay(error);

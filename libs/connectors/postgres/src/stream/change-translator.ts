@@ -158,9 +158,9 @@ export class ChangeTranslator {
   }
 
   /**
-   * After a primary key changes, deletes lack the new key columns until REPLICA IDENTITY includes them. A capture marks the
+   * After a primary key changes, deletes lack the new key columns until REPLICA IDENTITY includes them. This marks the
    * table for a comparison with its topic, which finds the deleted row.
-   * @throws DataError in other connectors
+   * @throws DataError if the connector does not repair its topics
    */
   private noteUnknownDelete({ table }: CapturedTable, column: string): void {
     const { states } = this.scope.capture;

@@ -103,7 +103,7 @@ export async function reselect(
   });
 }
 
-/** A capture repairs the rows whose last events have remained incomplete. */
+/** Repairs the rows whose last events have remained incomplete. */
 export function noteUnread({ capture: { states } }: TableScope, table: TableId): void {
   const cause = `Changed rows of ${qualifiedName(table)} could not be read again`;
   if (states.repairs) states.suspect(table, { cause, reach: "changed" });

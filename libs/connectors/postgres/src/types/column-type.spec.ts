@@ -5,6 +5,12 @@ import { testConfig, testTypes } from "../testing/test-scope";
 import { columnType } from "./column-type";
 import { defaultValue } from "./substitutes";
 
+const DEBEZIUM_MODES = {
+  "interval.handling.mode": "numeric",
+  "varbit.handling.mode": "bytes",
+  "timetz.handling.mode": "utc",
+};
+
 /** A name that ends with [] is an array. */
 function typeOf(name: string, properties?: Properties, modifier = -1) {
   const types = testTypes({
@@ -12,7 +18,7 @@ function typeOf(name: string, properties?: Properties, modifier = -1) {
     2: { elementOid: 1 },
     3: { baseOid: name.endsWith("[]") ? 2 : 1 },
   });
-  return columnType({ config: testConfig(properties), types, moneyScale: 2 }, 3, modifier)!;
+  return columnType({ config: testConfig({ ...DEBEZIUM_MODES, ...properties }), types, moneyScale: 2 }, 3, modifier)!;
 }
 
 const NUMERIC_6_2 = (6 << 16) + 2 + 4;

@@ -40,7 +40,7 @@ export const CONNECTOR_INCIDENTS = {
       `${isRepairing ? "The connector is repairing them. If that fails" : "To read them again"}, run: \`${command}\``,
     cause: "A migration has changed rows without events.",
     remedy:
-      "Run `moldau connect snapshot` for the whole table, or set `stale.rows.handling.mode=snapshot`. The incident then ends by itself.",
+      "Wait for the connector's repair, or run `moldau connect snapshot` for the whole table. The incident then ends by itself.",
   },
   "surplus-rows": {
     ...CAPTURE,
@@ -75,22 +75,6 @@ export const CONNECTOR_INCIDENTS = {
     ...repairedBy(
       "Give the table a primary key as its replica identity. The capture then repairs its topic, and the incident ends by itself.",
     ),
-  },
-  "omitted-columns": {
-    ...POSTGRESQL,
-    subject: "TABLE",
-    ifChanged: true,
-    text: verbatim,
-    cause: "A column's type has no mapping, and `include.unknown.datatypes` is not set.",
-    ...repairedBy(
-      "Set include.unknown.datatypes to true and take a snapshot of the table, or to false if such columns are not needed. Then acknowledge the incident.",
-    ),
-  },
-  "zero-dates": {
-    ...MYSQL,
-    text: verbatim,
-    cause: "Events have another date in place of a zero date, or lack a partial date.",
-    ...repairedBy("Update those rows, or set zero.date.handling.mode to substitute. Then acknowledge the incident."),
   },
   "unlogged-cascades": {
     ...MYSQL,

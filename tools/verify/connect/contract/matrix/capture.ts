@@ -44,7 +44,7 @@ export async function captureTables(database: Database, server: PostgresServer |
       "database.password": server.password,
       "topic.prefix": "p",
       "table.include.list": ".*source_.*",
-      ...(isPostgres && { "database.dbname": "postgres" }),
+      ...(isPostgres && { "database.dbname": "postgres", "interval.handling.mode": "numeric" }),
     },
   });
   const take = async (statements: readonly string[]) => {

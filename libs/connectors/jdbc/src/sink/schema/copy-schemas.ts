@@ -42,19 +42,9 @@ export function copySchemas(
     });
   }
 
-  /**
-   * Returns the columns that the source has dropped, if `exact.schema.enabled` is set. Columns that the user has added are
-   * never included.
-   */
-  function droppedColumns(table: TargetTable, { keys, others }: Change, { columns }: SchemaRecord): string[] {
-    if (!settings["exact.schema.enabled"]) return [];
-    const present = new Set([...keys, ...others].map(({ name }) => table.columnOf(name)?.quoted));
-    return columns.flatMap(({ name }) => table.columnOf(name)?.quoted ?? []).filter((quoted) => !present.has(quoted));
-  }
-
   /** Only the catalog shows that a column is gone, because an event without it may be an old one that is repeated. */
   async function dropColumns(table: TargetTable, example: Change, known: SchemaRecord): Promise<void> {
-    for (const column of droppedColumns(table, example, known)) {
+    for (const { quoted: column } of table.droppedColumns(example, known)) {
       const statement = `ALTER TABLE ${table.quoted} DROP ${column}`;
       try {
         await withShortLockWaits(table.database, async () => void (await table.database.execute(statement)));
@@ -92,7 +82,7 @@ export function copySchemas(
       if (known?.definition !== definitionOf(example)) return "new";
       await table.describe();
       const isDone = known!.phase === "current" && !known!.needsComparison;
-      return isDone && table.fits(example) && droppedColumns(table, example, known!).length === 0
+      return isDone && table.fits(example) && table.droppedColumns(example, known).length === 0
         ? "followed"
         : "unfinished";
     },

@@ -24,7 +24,7 @@ interface KnownColumn {
 export interface SchemaRecord {
   /** The latest definition that has arrived. */
   readonly definition: string;
-  /** The source's columns that the table has followed. They include dropped columns, which the copy keeps. */
+  /** The source's columns that the table has followed. They include dropped columns. */
   readonly columns: readonly KnownColumn[];
   readonly phase: "current" | "outdated" | "suspended";
   /** Values were converted, or writes left out, since the last comparison with the source. */
