@@ -65,7 +65,7 @@ it("a printed command of Kafka's tools has the bootstrap server, if the tool has
 });
 
 it("the key of an incident begins with its id", () => {
-  expect(incident("skipped-deletes", { subject: "orders" }).key).toBe("skipped-deletes:orders");
+  expect(incident("skipped-updates", { subject: "orders" }).key).toBe("skipped-updates:orders");
   expect(["mapping:orders:price", "lost_input", "custom:x", "toString"].map(incidentIdOf)).toEqual([
     "mapping",
     "lost_input",

@@ -193,7 +193,7 @@ it("more new records than fit on a page", async () => {
   });
 });
 
-it("times that are finer than the Protobuf converter's milliseconds", async () => {
+it("Protobuf keeps microseconds, which are no incident", async () => {
   const [name, file] = ["precise", join(folder, "precise")];
   const schema = `syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; }`;
   const registry = callerOf(cluster.registryUrl!);
@@ -205,15 +205,8 @@ it("times that are finer than the Protobuf converter's milliseconds", async () =
   await producer.send({ topic: name, value });
   const sink = { "connector.class": "FileStreamSink", topics: name, file, "value.converter": "ProtobufConverter" };
   await configure(name, sink);
-  await remedied("protobuf-times", openIncidents(admin, name), async (message) => {
-    const [, key] = /Set (\S+) to 6/.exec(message)!;
-    await whileStopped(name, async () => {
-      await configure(name, { ...sink, [key!]: "6" });
-      await call(`DELETE /connectors/${name}/offsets`);
-    });
-    await eventually(() => expect(readFileSync(file, "utf8")).toMatch(/1\.?000001/));
-    await acknowledge(name);
-  });
+  await eventually(() => expect(readFileSync(file, "utf8")).toBe('{"at":"1970-01-01T00:00:01.000001Z"}\n'));
+  expect(await openIncidents(admin, name)()).toEqual([]);
 });
 
 it("a log that has lost a record which a sink had written", async () => {

@@ -133,8 +133,26 @@ describe("a source", () => {
       { stage: "KAFKA_PRODUCE", "exception.message": expect.stringContaining("max.message.bytes is 10000") },
     ]);
     await fixture.admin.alterConfigs({ type: "topic", name: "letters" }, { "max.message.bytes": null });
-    expect(await runtime.replay({ properties: base })).toEqual({ replayed: 2, failed: 0 });
+    expect(await runtime.replay({ properties: base })).toEqual({ replayed: 2, failed: 0, superseded: 0 });
     expect((await fixture.numbers("letters")).slice(8)).toEqual([3, 6]);
+  });
+
+  test.concurrent("a replay into a compacted topic skips the letters whose keys have later records", async () => {
+    const keyed = { transforms: "k,p", "transforms.k.type": "ValueToKey", "transforms.k.fields": "text" };
+    const base = source("keyed", { ...tolerant("keyed"), "topic.creation.default.cleanup.policy": "compact" });
+    const properties = { ...base, ...picky("drop", -1), ...keyed };
+    for (const [count, more] of [
+      ["1", { "transforms.p.reject": "0" }],
+      ["2", {}],
+    ] as const) {
+      const { task } = fixture.start(runtime, { ...properties, count, ...more });
+      await eventually(async () =>
+        expect(await runtime.offsets({ properties })).toMatchObject([{ offset: { next: Number(count) } }]),
+      );
+      await task.stop();
+    }
+    expect(await runtime.replay({ properties })).toEqual({ replayed: 0, failed: 0, superseded: 1 });
+    expect(await fixture.numbers("keyed")).toEqual([1]);
   });
 
   test.concurrent("delivers exactly once, although its thread ends between two offsets", async () => {
@@ -284,9 +302,22 @@ describe("a sink", () => {
       { offset: "18", stage: "TASK_PUT" },
     ]);
 
-    expect(await runtime.replay({ properties })).toEqual({ replayed: 2, failed: 1 });
-    expect(await runtime.replay({ properties })).toEqual({ replayed: 0, failed: 1 });
+    expect(await runtime.replay({ properties })).toEqual({ replayed: 2, failed: 1, superseded: 0 });
+    expect(await runtime.replay({ properties })).toEqual({ replayed: 0, failed: 1, superseded: 0 });
     expect(fixture.lines(properties.file!).slice(18)).toEqual([4, 17]);
+  });
+
+  test.concurrent("a replay skips the letters whose rows have later records, or may have", async () => {
+    const properties = sink("rows", { ...tolerant("rows"), "rows.by.last.digit": "true" });
+    await fixture.send("rows", [4, 5, 1, 2, 3, 13, 11]);
+    const { task } = fixture.start(runtime, { ...properties, reject: "4,1,2,3,13" });
+    await eventually(async () => expect(await committed("rows")).toBe(7));
+    await task.stop();
+    await fixture.admin.deleteRecords([{ topic: "rows", partition: 0, offset: 2 }]);
+    expect(await runtime.replay({ properties })).toEqual({ replayed: 2, failed: 1, superseded: 2 });
+    expect(fixture.lines(properties.file!)).toEqual([5, 11, 2, 13]);
+    const last = headersOf((await fixture.read("rows.dead")).at(-1)!);
+    expect(last).toMatchObject({ offset: "0", "exception.message": expect.stringContaining("are gone") });
   });
 
   test.concurrent("without tolerance, stops exactly at the bad record, which the offsets API can skip", async () => {

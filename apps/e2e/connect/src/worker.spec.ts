@@ -206,7 +206,10 @@ step("replays dead letters once", async () => {
   await admin("PUT /connectors/fixed/stop");
   await admin("PUT /connectors/fixed/config", sink);
   const replays = await Promise.all([1, 2].map(() => admin("POST /connectors/fixed/replay")));
-  expect(replays.map(({ text }) => text).sort()).toEqual(['{"replayed":0,"failed":0}', '{"replayed":4,"failed":0}']);
+  expect(replays.map(({ text }) => text).sort()).toEqual([
+    '{"replayed":0,"failed":0,"superseded":0}',
+    '{"replayed":4,"failed":0,"superseded":0}',
+  ]);
   expect(readFileSync(output, "utf8")).toBe("one\ntwo\ntwo\nthree\n");
   expect((await admin("POST /connectors/out/replay")).body).toMatchObject({
     error_code: 400,

@@ -220,13 +220,14 @@ export async function plugins({ session, api, argument }: Invocation): Promise<v
 export async function replay({ session, api, argument }: Invocation): Promise<void> {
   const data = await api
     .withoutTimeout()
-    .call<{ replayed: number; failed: number }>("POST", `${connectorPath(argument)}/replay`);
+    .call<{ replayed: number; failed: number; superseded?: number }>("POST", `${connectorPath(argument)}/replay`);
   if (data.failed > 0) session.exitCode = 1;
   const causes =
     data.failed > 0 ? " Each dead letter has its cause in the header __connect.errors.exception.message." : "";
+  const skipped = data.superseded ? ` Skipped ${plural(data.superseded, "record")} that later ones have replaced.` : "";
   await session.print({
     data,
-    text: () => `Replayed ${plural(data.replayed, "record")}; ${data.failed} failed again.${causes}`,
+    text: () => `Replayed ${plural(data.replayed, "record")}; ${data.failed} failed again.${causes}${skipped}`,
   });
 }
 

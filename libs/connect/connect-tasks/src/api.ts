@@ -238,6 +238,8 @@ export interface Verification {
 
 export interface Replay {
   readonly replayed: number;
+  /** Records that were skipped, because a later record has written their row. */
+  readonly superseded: number;
   /** Records that failed again and became new dead letters, or that cannot be replayed. */
   readonly failed: number;
 }

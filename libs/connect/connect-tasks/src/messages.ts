@@ -1,6 +1,6 @@
 // What the main thread and a thread for plug-ins send to each other. A thread runs one job at a time, and a task is a job too.
 import type { ClientOptions, SaslOptions } from "@moldau/client";
-import type { ErrorKind, Properties, TableStatus } from "@moldau/connect";
+import type { ConfigProblem, ErrorKind, Properties, TableStatus } from "@moldau/connect";
 import type { FinishedSpan } from "@moldau/telemetry";
 import type { CaptureFormat } from "@moldau/extensions";
 import type {
@@ -44,7 +44,8 @@ export interface TaskPlace {
 /** Each job also receives a connector's properties. */
 export interface Jobs {
   plugins(input: null): { plugins: readonly PluginInfo[]; problems: readonly string[] };
-  validate(input: { connect: boolean }): Validation;
+  validate(input: { connect: boolean }): Validation & { hidesData: boolean };
+  unmatchedRules(input: null): readonly ConfigProblem[];
   taskConfigs(input: null): readonly Properties[];
   dryRun(input: null): DryRun;
   fence(taskCount: number): void;

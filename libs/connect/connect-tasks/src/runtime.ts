@@ -85,18 +85,21 @@ class Runtime implements TaskRuntime {
   }
 
   async validate(config: ResolvedConfig, { connect = true } = {}): Promise<Validation> {
-    const { plugin, keys, errors, warnings } = await this.run("validate", config, { connect });
+    const { plugin, keys, errors, warnings, hidesData } = await this.run("validate", config, { connect });
+    const isSampled = hidesData && connect && errors.length === 0;
+    const unmatched = isSampled ? await this.run("unmatchedRules", config, null) : [];
+    const unmatchedOf = (name: string) => unmatched.flatMap(({ key, message }) => (key === name ? message : []));
     const redact = redactor(await this.secretsOf(config));
     const secretKeys = await this.secretKeys(config.properties);
     return {
       plugin,
-      errors: errors.map(redact),
+      errors: [...errors, ...keys.flatMap(({ name }) => unmatchedOf(name))].map(redact),
       warnings: warnings.map(redact),
       keys: keys.map((key) => ({
         ...key,
         value:
           key.value && (secretKeys.has(key.name) || key.definition?.type === "password" ? HIDDEN : redact(key.value)),
-        errors: key.errors.map(redact),
+        errors: [...key.errors, ...unmatchedOf(key.name)].map(redact),
         warnings: key.warnings.map(redact),
       })),
     };

@@ -9,6 +9,8 @@ export interface Bookmark {
   readonly position: number;
   /** The checksum of the first bytes of the file, and of the last ones before the position. */
   readonly checksum: number;
+  /** The checksum of the line at the position, if it was written as a record although it had no line break. */
+  readonly sent?: number | undefined;
 }
 
 export interface Sample {
@@ -40,7 +42,12 @@ export async function sampleAt(file: FileHandle, position: number): Promise<Samp
  * connector reads.
  */
 export function offsetOf(bookmarks: readonly Bookmark[]): Position {
-  const files = bookmarks.map(({ inode, position, checksum }) => `${inode}:${position}:${checksum}`).join();
+  const files = bookmarks
+    .map(
+      ({ inode, position, checksum, sent }) =>
+        `${inode}:${position}:${checksum}${sent === undefined ? "" : `+${sent}`}`,
+    )
+    .join();
   return { position: bookmarks.at(-1)!.position, __state: files };
 }
 
@@ -48,10 +55,11 @@ export function offsetOf(bookmarks: readonly Bookmark[]): Position {
  * Returns the bookmarks in an offset. There are none if the offset has only a position, or if a user has changed the position.
  */
 export function bookmarksOf({ position, __state: files }: Position): Bookmark[] {
-  const bookmarks = [...String(files).matchAll(/(-?\d+):(\d+):(\d+)/g)].map((parts) => ({
+  const bookmarks = [...String(files).matchAll(/(-?\d+):(\d+):(\d+)(?:\+(\d+))?/g)].map((parts) => ({
     inode: parts[1]!,
     position: Number(parts[2]),
     checksum: Number(parts[3]),
+    sent: parts[4] === undefined ? undefined : Number(parts[4]),
   }));
   return bookmarks.at(-1)?.position === position ? bookmarks : [];
 }

@@ -26,7 +26,7 @@ export const fileSink = defineSink({
 
   async start({ config, access, log, taskCount, isReplay }) {
     const whole = withoutPlaceholders({ config, log });
-    const typed = withJsonTypes({ config, log });
+    const typed = withJsonTypes(config);
     const complete = (record: SinkRecord) => typed(whole(record));
     if (!config.file) return { put: (records) => records.map(complete).forEach((record) => log.info(lineOf(record))) };
     const file = await open(await access.path(config.file), "a");

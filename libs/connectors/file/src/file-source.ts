@@ -13,7 +13,6 @@ import { FollowedFiles, type Step } from "./followed-files";
 import { LINE_BYTES_MAX } from "./line-reader";
 
 const POLL_MS = 250;
-const PARTIAL_LINE_WARNING_POLLS = 20;
 const valueSchema = Schemas.string();
 
 const keys = {
@@ -29,6 +28,13 @@ const keys = {
     min: 1,
     importance: "low",
     documentation: "The most lines in one batch.",
+  },
+  "last.line.wait.ms": {
+    type: "long",
+    default: 30_000,
+    min: 0,
+    importance: "low",
+    documentation: "A last line without a line break is read when the file has not changed for this long.",
   },
   "rotate.wait.ms": {
     type: "long",
@@ -78,11 +84,8 @@ export const fileSource = defineSource({
         if (signal.aborted) return;
       }
       await files.resume(context.offset(sourcePartition) ?? {});
-      for (let idlePolls = 0; !signal.aborted;) {
+      while (!signal.aborted) {
         const steps = await files.next();
-        idlePolls = steps ? 0 : idlePolls + 1;
-        if (idlePolls === PARTIAL_LINE_WARNING_POLLS && files.current?.partialLine())
-          log.warn(`The last line of ${config.file} has no line break, so it has not been read.`);
         if (steps) yield* batchesOf(steps, config["batch.size"], (step) => itemOf(step, sourcePartition, context));
         else await context.sleep(POLL_MS);
       }
@@ -102,10 +105,16 @@ function exists(path: string): Promise<boolean> {
 
 function itemOf({ line, offset: sourceOffset }: Step, sourcePartition: Position, context: Context): SourceItem {
   const { topic, file } = context.config;
+  if (line?.sent === "whole") return { sourcePartition, sourceOffset };
+  if (line?.sent === "part") {
+    context.log.warn(
+      `The last line of ${file} has changed after it was read, so the topic has both forms. If its writer pauses within lines, raise last.line.wait.ms.`,
+    );
+  }
   if (line?.text !== undefined) return { topic, value: line.text, valueSchema, sourcePartition, sourceOffset };
   if (line) {
     const problem = `is not valid text, or has more than ${LINE_BYTES_MAX} bytes. Save the file as UTF-8`;
-    const error = new DataError(`The line of ${file} that ends at byte ${line.bookmark.position} ${problem}.`);
+    const error = new DataError(`The line of ${file} that ends at byte ${line.end} ${problem}.`);
     context.reject({ topic, value: line.bytes }, error);
   }
   return { sourcePartition, sourceOffset };

@@ -1,4 +1,4 @@
-import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigError, type SourceHarness, testSink, testSource } from "@moldau/connect";
@@ -35,6 +35,39 @@ it("waits for the end of a line, and follows a rotation", async () => {
   writeFileSync(file, "new and longer\n");
   expect(await take(source, 2)).toEqual(["bc", "new and longer"]);
   await source.close();
+});
+
+it.each(["utf8", "utf16le"] as const)("ends a line at LF, CR LF and CR in %s", async (encoding) => {
+  writeFileSync(file, "\uFEFFa\rb\r\n\r\u0D00\u0100\nc\r", encoding);
+  const source = await testSource(fileSource, { config });
+  expect(await take(source, 4)).toEqual(["a", "b", "", "\u0D00\u0100"]);
+  appendFileSync(file, "\nd\n", encoding);
+  expect(await take(source, 2)).toEqual(["c", "d"]);
+  await source.close();
+});
+
+it("reads the last line of a file that was finished long ago", async () => {
+  writeFileSync(file, "a\nb");
+  utimesSync(file, 1, 1);
+  const source = await testSource(fileSource, { config });
+  expect(await take(source, 2)).toEqual(["a", "b"]);
+  await source.close();
+});
+
+it.each([
+  ["\r\nc\n", ["c"], 0],
+  ["c\nd\n", ["bc", "d"], 1],
+])("after a last line without a break and a restart, reads %j as %j", async (added, lines, warningCount) => {
+  writeFileSync(file, "a\nb");
+  const first = await testSource(fileSource, { config: { ...config, "last.line.wait.ms": 0 } });
+  expect(await take(first, 2)).toEqual(["a", "b"]);
+  await first.close();
+  appendFileSync(file, added);
+  const onLog = jest.fn();
+  const second = await testSource(fileSource, { config, offsets: first.commit(), onLog });
+  expect(await take(second, lines.length)).toEqual(lines);
+  expect(onLog).toHaveBeenCalledTimes(warningCount);
+  await second.close();
 });
 
 it("rejects a line that is not text, and goes on", async () => {

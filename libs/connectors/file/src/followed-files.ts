@@ -17,6 +17,12 @@ export interface Step {
   readonly offset: Position;
 }
 
+interface Settings {
+  readonly file: string;
+  readonly "rotate.wait.ms": number;
+  readonly "last.line.wait.ms": number;
+}
+
 /** A truncation this soon after the end was read has removed nothing that a reader could be expected to see. */
 const CAUGHT_UP_MS = 2000;
 const ROTATED_FILES_MAX = 16;
@@ -28,7 +34,7 @@ export class FollowedFiles {
   /** The stored offset names a file that is gone, so each restart would report that until the offset is replaced. */
   private isOffsetStale = false;
 
-  constructor(private readonly context: Context<{ readonly file: string; readonly "rotate.wait.ms": number }>) {}
+  constructor(private readonly context: Context<Settings>) {}
 
   /** Undefined until the file exists. */
   get current(): LineReader | undefined {
@@ -46,7 +52,7 @@ export class FollowedFiles {
     this.isOffsetStale = this.readers.length > 0 && this.readers.length < bookmarks.length;
     const position = Number(offset.position ?? 0);
     if (bookmarks.length > 0 || position === 0) return;
-    const reader = await LineReader.open(await this.path(), position);
+    const reader = await LineReader.open(await this.path(), { position });
     if (reader) this.readers.push(reader);
     else this.reportGap(position);
   }
@@ -67,7 +73,11 @@ export class FollowedFiles {
       this.deleted.add(reader);
       return [{ offset: this.offset() }];
     }
-    return (await this.openNewer()) ? [{ offset: this.offset() }] : undefined;
+    if (await this.openNewer()) return [{ offset: this.offset() }];
+    const { current, context } = this;
+    if (!current || (await current.quietMs()) < context.config["last.line.wait.ms"]) return undefined;
+    const line = current.takePartialLine();
+    return line && [{ line, offset: this.offset() }];
   }
 
   async close(): Promise<void> {
@@ -98,7 +108,7 @@ export class FollowedFiles {
     const renamed = siblings.filter(({ inode }) => inode === bookmark.inode);
     const copies = bookmark.position > 0 ? siblings : [];
     for (const { path } of [...renamed, { path: await this.path() }, ...copies]) {
-      const reader = await LineReader.open(path, bookmark.position);
+      const reader = await LineReader.open(path, bookmark);
       const isSame =
         bookmark.position > 0
           ? reader?.bookmark.checksum === bookmark.checksum
@@ -122,7 +132,9 @@ export class FollowedFiles {
     }
     const rotatedSince =
       current && successorsOf(current.bookmark.inode, await siblingsOf(context.config.file, context.access));
-    const reader = await LineReader.open(rotatedSince?.find(({ inode }) => !this.has(inode))?.path ?? path, 0);
+    const reader = await LineReader.open(rotatedSince?.find(({ inode }) => !this.has(inode))?.path ?? path, {
+      position: 0,
+    });
     if (!reader) return false;
     if (current) current.activeMs = performance.now();
     this.readers.push(reader);
@@ -153,7 +165,7 @@ export class FollowedFiles {
   private async finish(reader: LineReader): Promise<Step[]> {
     this.readers = this.readers.filter((each) => each !== reader);
     await reader.close();
-    return [{ line: reader.partialLine(), offset: this.offset() }];
+    return [{ line: reader.takePartialLine(), offset: this.offset() }];
   }
 
   private reportGap(position: number): void {

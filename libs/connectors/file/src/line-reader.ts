@@ -4,23 +4,29 @@
  * *bookmark* is the inode, a position and that checksum.
  */
 import { type FileHandle, open } from "node:fs/promises";
+import { crc32 } from "node:zlib";
 import { type Bookmark, checksumOf, type Sample, SAMPLE_BYTES, sampleAt } from "./bookmark";
 
 export interface Line {
-  /** The position after the line's terminator. */
+  /** Where reading continues after a restart. */
   readonly bookmark: Bookmark;
+  /** The position after the line and its terminator. */
+  readonly end: number;
   readonly bytes: Buffer;
   /** Undefined if the line is too long, or not valid in the file's encoding. */
   readonly text: string | undefined;
+  /** Set if the line was read before it had a line break: `whole` if it has not changed since. */
+  readonly sent: "whole" | "part" | undefined;
 }
 
 export const LINE_BYTES_MAX = 16 << 20;
 const CHUNK_BYTES = 256 << 10;
+const OBSERVED_MS_MIN = 1_000;
 
 const ENCODINGS = [
-  { name: "utf-8", mark: [0xef, 0xbb, 0xbf], newline: [10] },
-  { name: "utf-16le", mark: [0xff, 0xfe], newline: [10, 0] },
-  { name: "utf-16be", mark: [0xfe, 0xff], newline: [0, 10] },
+  { name: "utf-8", mark: [0xef, 0xbb, 0xbf], lf: [10], cr: [13] },
+  { name: "utf-16le", mark: [0xff, 0xfe], lf: [10, 0], cr: [13, 0] },
+  { name: "utf-16be", mark: [0xfe, 0xff], lf: [0, 10], cr: [0, 13] },
 ];
 
 export class LineReader {
@@ -28,7 +34,12 @@ export class LineReader {
   private rest = Buffer.alloc(0);
   private isTooLong = false;
   private encoding:
-    | { readonly decode: (bytes: Buffer) => string; readonly newline: Buffer; readonly markBytes: number }
+    | {
+        readonly decode: (bytes: Buffer) => string;
+        readonly lf: Buffer;
+        readonly cr: Buffer;
+        readonly markBytes: number;
+      }
     | undefined;
   /** Where the next read starts. */
   private position: number;
@@ -48,13 +59,16 @@ export class LineReader {
   }
 
   /** Returns undefined if the file does not exist, or ends before the position. */
-  static async open(path: string, position: number): Promise<LineReader | undefined> {
+  static async open(
+    path: string,
+    { position, sent }: Pick<Bookmark, "position" | "sent">,
+  ): Promise<LineReader | undefined> {
     let file: FileHandle | undefined;
     try {
       file = await open(path, "r");
       const [{ ino, size }, sample] = [await file.stat({ bigint: true }), await sampleAt(file, position)];
       if (size >= position)
-        return new LineReader(file, { inode: String(ino), position, checksum: checksumOf(sample) }, sample);
+        return new LineReader(file, { inode: String(ino), position, checksum: checksumOf(sample), sent }, sample);
     } catch (error) {
       await file?.close();
       if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
@@ -63,10 +77,24 @@ export class LineReader {
     return undefined;
   }
 
-  /** The last line, if it has no line break. */
-  partialLine(): Line | undefined {
+  /**
+   * Returns the last line, if it has no line break and has not been returned as it is. The bookmark stays at its start, because
+   * the line may still grow.
+   */
+  takePartialLine(): Line | undefined {
     if (this.rest.length === 0 && !this.isTooLong) return undefined;
-    return { bookmark: { ...this.bookmark, position: this.position }, bytes: this.rest, text: this.textOf(this.rest) };
+    const line = this.lineOf(this.rest, this.bookmark);
+    if (line.sent === "whole") return undefined;
+    this.bookmark = { ...this.bookmark, sent: crc32(line.text ?? line.bytes) };
+    return { ...line, bookmark: this.bookmark, end: this.position };
+  }
+
+  /** How long the file has not changed. Its own time counts too, unless it is being written, because that clock can differ. */
+  async quietMs(): Promise<number> {
+    const observedMs = performance.now() - this.activeMs;
+    return observedMs < OBSERVED_MS_MIN
+      ? observedMs
+      : Math.max(observedMs, Date.now() - (await this.file.stat()).mtimeMs);
   }
 
   async isDeleted(): Promise<boolean> {
@@ -101,32 +129,39 @@ export class LineReader {
       return undefined;
     }
 
-    const { newline, markBytes } = this.encoding;
+    const { lf, cr, markBytes } = this.encoding;
     this.position += bytesRead;
     this.activeMs = performance.now();
     this.endReachedMs = bytesRead < CHUNK_BYTES ? this.activeMs : -Infinity;
     const lines: Line[] = [];
     let start = Math.max(tail.length, markBytes - dataOffset);
-    for (let at = data.indexOf(newline, start); at >= 0; at = data.indexOf(newline, at + 1)) {
-      // In UTF-16, the two bytes can also be the halves of neighboring characters.
-      if ((at - start) % newline.length !== 0) continue;
-      const bytes = data.subarray(start, at);
-      start = at + newline.length;
-      this.bookmark = {
+    for (const { at, end } of lineBreaks(data, start, { lf, cr })) {
+      const bookmark = {
         inode: this.bookmark.inode,
-        position: dataOffset + start,
-        checksum: checksumOf(sampleBefore(start)),
+        position: dataOffset + end,
+        checksum: checksumOf(sampleBefore(end)),
       };
-      lines.push({ bookmark: this.bookmark, bytes, text: this.textOf(bytes) });
+      lines.push(this.lineOf(data.subarray(start, at), bookmark));
+      this.bookmark = bookmark;
+      start = end;
       this.isTooLong = false;
     }
     if (data.length - start > LINE_BYTES_MAX) {
       this.isTooLong = true;
-      start = data.length - ((data.length - start) % newline.length);
+      start = data.length - ((data.length - start) % lf.length);
     }
     this.rest = data.subarray(start);
     this.sample = sampleBefore(start);
     return lines;
+  }
+
+  /** Describes the line that starts at the current bookmark. */
+  private lineOf(bytes: Buffer, bookmark: Bookmark): Line {
+    const text = this.textOf(bytes);
+    const { sent } = this.bookmark;
+    const end = bookmark.position;
+    if (sent === undefined) return { bookmark, end, bytes, text, sent };
+    return { bookmark, end, bytes, text, sent: sent === crc32(text ?? bytes) ? "whole" : "part" };
   }
 
   private textOf(bytes: Buffer): string | undefined {
@@ -144,12 +179,31 @@ export class LineReader {
     const { buffer, bytesRead } = await this.file.read(Buffer.alloc(3), 0, 3, 0);
     const marked = ENCODINGS.find(({ mark }) => mark.every((byte, i) => i >= bytesRead || buffer[i] === byte));
     if (marked && bytesRead < marked.mark.length) return undefined;
-    const { name, newline } = marked ?? ENCODINGS[0]!;
+    const { name, lf, cr } = marked ?? ENCODINGS[0]!;
     const decoder = new TextDecoder(name, { fatal: true, ignoreBOM: true });
     return {
       decode: (bytes) => decoder.decode(bytes),
-      newline: Buffer.from(newline),
+      lf: Buffer.from(lf),
+      cr: Buffer.from(cr),
       markBytes: marked?.mark.length ?? 0,
     };
+  }
+}
+
+/** Finds each LF, CR LF and CR, as Kafka's connector does. A CR at the end waits, because an LF may follow. */
+function* lineBreaks(data: Buffer, start: number, { lf, cr }: Record<"lf" | "cr", Buffer>) {
+  const find = (mark: Buffer, from: number): number => {
+    let at = data.indexOf(mark, from);
+    // In UTF-16, the two bytes can also be the halves of neighboring characters.
+    while (at >= 0 && (at - start) % mark.length !== 0) at = data.indexOf(mark, at + 1);
+    return at < 0 ? Infinity : at;
+  };
+  let [lfAt, crAt] = [find(lf, start), find(cr, start)];
+  while (lfAt < Infinity || crAt + 2 * cr.length <= data.length) {
+    const at = Math.min(lfAt, crAt);
+    const end = (lfAt === crAt + cr.length ? lfAt : at) + lf.length;
+    yield { at, end };
+    if (lfAt < end) lfAt = find(lf, end);
+    if (crAt < end) crAt = find(cr, end);
   }
 }

@@ -14,7 +14,7 @@ async function restart(waitMs = 60_000): Promise<void> {
   await files?.close();
   files = new FollowedFiles({
     ...{ connectorName: "c", properties: {}, signal: new AbortController().signal },
-    config: { file, "rotate.wait.ms": waitMs },
+    config: { file, "last.line.wait.ms": Infinity, "rotate.wait.ms": waitMs },
     access: { path: async (path) => path, address() {} },
     log: { debug() {}, info() {}, warn() {}, incidents: { open: ({ key }) => incidents.push(key), resolve() {} } },
   });

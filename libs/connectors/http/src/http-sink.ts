@@ -115,7 +115,8 @@ export const httpSink = defineSink({
     headersOf(context.config);
     checkReporter(context);
     if (replacementsOf(context.config) && context.config["request.body.format"] === "json") {
-      context.log.warn("regex.patterns has no effect with request.body.format=json.");
+      const message = "regex.patterns has no effect on JSON bodies. Remove it, or set request.body.format=string.";
+      throw new ConfigError(message, { key: "regex.patterns" });
     }
     const api = await ApiClient.open(context);
     try {
@@ -131,7 +132,7 @@ export const httpSink = defineSink({
     const headers = headersOf(config);
     const replace = replacementsOf(config);
     const complete = withoutPlaceholders(context);
-    const typed = withJsonTypes(context);
+    const typed = withJsonTypes(config);
     const deadLetterStatuses = deadLetterStatusesOf(context);
     const statusesOfRecords = [
       ...STATUSES_OF_RECORDS,
@@ -145,6 +146,12 @@ export const httpSink = defineSink({
     return {
       batchSizeMax: config["batch.max.size"],
       close: () => api.close(),
+      rowOf(record) {
+        // A POST adds to a resource, and the other methods replace it.
+        if (!namesResource(config) || config["request.method"] === "POST") return undefined;
+        if (record.value === null && config["behavior.on.null.values"] !== "delete") return undefined;
+        return { table: "", key: expandUrl(config["http.api.url"], (name) => variableOf(record, name)).href };
+      },
       async put(records) {
         const unsent = records.filter((record) => !sent.has(record));
         for (const { url, method, records: batch } of requestsOf(unsent, context)) {
@@ -185,10 +192,13 @@ export const httpSink = defineSink({
  * default they do only if a dead-letter topic keeps the record.
  */
 function deadLetterStatusesOf({ config, properties }: Context<Settings>): number[] {
-  const namesResource = /\$\{(?!topic\})/.test(config["http.api.url"]);
   const keepsRecord =
     properties["errors.tolerance"]?.trim().toLowerCase() === "all" && properties["errors.deadletterqueue.topic.name"];
-  return namesResource && keepsRecord ? STATUSES_OF_MISSING : [];
+  return namesResource(config) && keepsRecord ? STATUSES_OF_MISSING : [];
+}
+
+function namesResource(config: Settings): boolean {
+  return /\$\{(?!topic\})/.test(config["http.api.url"]);
 }
 
 function headersOf(config: Settings): Record<string, string> {

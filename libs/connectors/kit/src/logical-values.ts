@@ -1,7 +1,7 @@
 // Replaces the values of logical types, wherever they are nested, with the form that a target understands.
 import { BoundedMap } from "@moldau/base";
 import { cachedBySchema, DataError, fieldOf, isMap, isStruct, Schemas, setField } from "@moldau/connect";
-import type { ConfigOf, Context, Log, Schema, SinkRecord, Value } from "@moldau/connect";
+import type { ConfigOf, Log, Schema, SinkRecord, Value } from "@moldau/connect";
 import { logicalText, type LogicalType, logicalTypeOf, ValueError } from "@moldau/rows";
 
 export interface Conversion {
@@ -117,16 +117,12 @@ export function unconvertedWarner(log: Log, remedy: string): (topic: string, fie
   };
 }
 
-export const JSON_REMEDY =
-  "Set logical.types=convert for times in ISO 8601 and decimals as numbers, or logical.types=keep to accept it.";
-
 export const logicalTypesKey = {
   "logical.types": {
     type: "string",
-    values: ["auto", "convert", "keep"],
-    default: "auto",
+    values: ["convert", "keep"],
     documentation:
-      "Whether dates, times and decimals get [the target's types](types.md) (`convert`), or stay encoded as in the topic (`keep`). `auto` converts them in new Avro and Parquet folders, and otherwise keeps them, with a warning.",
+      "Whether dates, times and decimals get [the target's types](types.md) (`convert`), or stay encoded as in the topic (`keep`). Without this key, they are converted, except in an Avro or Parquet folder that began without.",
   },
 } as const;
 
@@ -134,18 +130,11 @@ export const logicalTypesKey = {
  * Returns a function that converts a record's logical types, for a sink that writes values with `formatJson`. That function
  * throws a `DataError`.
  */
-export function withJsonTypes({
-  config,
-  log,
-}: Pick<Context<ConfigOf<typeof logicalTypesKey>>, "config" | "log">): (record: SinkRecord) => SinkRecord {
-  const mode = config["logical.types"];
+export function withJsonTypes(config: ConfigOf<typeof logicalTypesKey>): (record: SinkRecord) => SinkRecord {
   const conversionOf = conversionsBy(jsonRule);
-  const warn = unconvertedWarner(log, JSON_REMEDY);
   return (record) => {
-    if (mode === "keep" || record.valueSchema === undefined || record.value === null) return record;
-    const { schema, convert, fields } = conversionOf(record.valueSchema);
-    if (mode === "convert") return { ...record, valueSchema: schema, value: convert(record.value) };
-    warn(record.originalTopic, fields);
-    return record;
+    if (config["logical.types"] === "keep" || record.valueSchema === undefined || record.value === null) return record;
+    const { schema, convert } = conversionOf(record.valueSchema);
+    return { ...record, valueSchema: schema, value: convert(record.value) };
   };
 }

@@ -9,7 +9,6 @@ function defineConnector(flavor: Flavor, name: string, product: string): SourceC
     config: mysqlConfig,
     ...mysqlKeys,
     definesTransactions: true,
-    keepsNulls: true,
     exactlyOnce: (config) => config["snapshot.mode"] !== "always" && config["snapshot.locking.mode"] !== "none",
     async validate(context) {
       await (await import("./validate.js")).validate(context, flavor);

@@ -62,9 +62,10 @@ const formatKeys = {
   "json.decimal.format": {
     type: "string",
     values: ["BASE64", "NUMERIC"],
-    default: "BASE64",
+    importance: "low",
     group: "Format",
-    documentation: "How decimal numbers with a schema are written in JSON. Query engines need `NUMERIC`.",
+    documentation:
+      "Selects Confluent's JSON, in which decimals have this form, and dates and times are numbers. `logical.types=convert` takes precedence.",
   },
   "logical.types": { ...logicalTypesKey["logical.types"], group: "Format" },
   "raw.encodings.enabled": {
@@ -73,7 +74,7 @@ const formatKeys = {
     importance: "low",
     group: "Format",
     documentation:
-      "With `logical.types=auto`, new Avro and Parquet folders are not converted either. A converted folder stays converted.",
+      "Without `logical.types`, new Avro and Parquet folders are not converted either. A converted folder stays converted.",
   },
   "variable.decimal.scale": {
     type: "int",

@@ -25,7 +25,6 @@ function methodsOf<C extends SinkConfig>(open: (context: Context<C>) => Promise<
 export const s3Sink = defineSink({
   name: "io.confluent.connect.s3.S3SinkConnector",
   documentation: "Writes records to an S3 bucket as JSON lines, Avro or Parquet, exactly once.",
-  keepsNulls: true,
   config: { ...s3Keys, ...sinkKeys },
   ignoredKeys: [
     ...ignoredSinkKeys,
@@ -53,7 +52,6 @@ export const hdfsSink = defineSink({
   name: "io.confluent.connect.hdfs.HdfsSinkConnector",
   aliases: ["io.confluent.connect.hdfs3.Hdfs3SinkConnector"],
   documentation: "Writes records to HDFS through WebHDFS as JSON lines, Avro or Parquet, exactly once.",
-  keepsNulls: true,
   config: { ...hdfsKeys, ...sinkKeys, "format.class": { ...formatClass, default: "AvroFormat" } },
   ignoredKeys: [...ignoredSinkKeys, "logs.dir", "hadoop.conf.dir", "hadoop.home", "confluent.*", "hive.*"],
   unsupportedKeys: {
@@ -70,7 +68,6 @@ export const hdfsSink = defineSink({
 export const directorySink = defineSink({
   name: "io.moldau.connect.DirectorySinkConnector",
   documentation: "Writes records to a directory as JSON lines, Avro or Parquet, exactly once.",
-  keepsNulls: true,
   config: { ...directoryKeys, ...sinkKeys },
   ignoredKeys: ignoredSinkKeys,
   unsupportedKeys: unsupportedSinkKeys,

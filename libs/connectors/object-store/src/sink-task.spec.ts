@@ -123,19 +123,23 @@ describe("logical types", () => {
   );
 
   it.each([
-    ["auto", "1", 1],
-    ["keep", "1", 0],
-    ["convert", '"1970-01-01T00:00:00.000001"', 0],
-  ])("logical.types=%s writes %s in JSON", async (mode, text, warningCount) => {
-    const { store, write, warnings } = await setUp({ "logical.types": mode });
+    [{}, '"1970-01-01T00:00:00.000001"'],
+    [{ "logical.types": "keep" }, "1"],
+    [{ "json.decimal.format": "BASE64" }, "1"],
+  ])("with %j, JSON has %s", async (config, text) => {
+    const { store, write, warnings } = await setUp(config);
     await write([recordAt(0, timed)], true);
-    expect([Object.values(store.texts()), warnings.length]).toEqual([[`{"times":[${text}]}\n`], warningCount]);
+    expect([Object.values(store.texts()), warnings]).toEqual([[`{"times":[${text}]}\n`], []]);
   });
 });
 
 describe("bad records and tombstones", () => {
   it("leaves nothing of a bad record, also not its key", async () => {
-    const { store, write, rejected } = await setUp({ "store.kafka.keys": true, "keys.format.class": "JsonFormat" });
+    const { store, write, rejected } = await setUp({
+      "store.kafka.keys": true,
+      "keys.format.class": "JsonFormat",
+      "logical.types": "keep",
+    });
     const values = [1, "two", null, 4];
     await write(
       values.map((value, key) => recordAt(key, { key, value, valueSchema: Schemas.int32() })),

@@ -8,7 +8,6 @@ export const postgresConnector = defineSource({
   config: postgresConfig,
   ...postgresKeys,
   definesTransactions: true,
-  keepsNulls: true,
   exactlyOnce: () => true,
 
   async validate(context) {

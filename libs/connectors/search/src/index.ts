@@ -10,7 +10,6 @@ export const searchSink = defineSink({
     "io.aiven.kafka.connect.opensearch.OpenSearchSinkConnector",
   ],
   documentation: "Writes records as documents to Elasticsearch or OpenSearch.",
-  keepsNulls: true,
   config: searchKeys,
   storesOffsets: { target: "index" },
   ignoredKeys: ignoredSearchKeys,

@@ -6,7 +6,15 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { DataError, errorKindOf, reportIncident } from "@moldau/connect";
-import type { Context, PartitionOffset, SinkContext, SinkRecord, SinkTask, TopicPartition } from "@moldau/connect";
+import type {
+  Context,
+  PartitionOffset,
+  SinkContext,
+  SinkRecord,
+  SinkTask,
+  TargetRow,
+  TopicPartition,
+} from "@moldau/connect";
 import { incident } from "@moldau/problems";
 import { BulkWriter, type Outcome } from "./bulk-writer";
 import type { SearchConfig } from "./config";
@@ -91,6 +99,12 @@ export class SearchTask implements SinkTask {
 
   static async start(context: SinkContext<SearchConfig>): Promise<SearchTask> {
     return new SearchTask(context, await SearchClient.open(context));
+  }
+
+  /** The version of a document protects it from other writes, but an update has none. */
+  rowOf(record: SinkRecord): TargetRow | undefined {
+    const operation = this.context.config["write.method"] === "UPSERT" ? this.operationOf(record) : undefined;
+    return operation && !operation.hasOwnId ? { table: operation.target.name, key: operation.id } : undefined;
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {

@@ -56,6 +56,7 @@ export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
   readonly name: string;
   readonly documentation: string;
   readonly config: D;
+  readonly hidesData?: boolean;
   create(config: ConfigOf<D>): (datum: Datum, record: ConnectRecord) => Datum;
 }): Transform<D>[] {
   return sides.map((side) =>
@@ -64,6 +65,7 @@ export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
       aliases: transform.alsoIn ? [`${transform.alsoIn}.${transform.name}$${side.name}`] : [],
       documentation: transform.documentation,
       config: transform.config,
+      hidesData: transform.hidesData,
       create(config) {
         const change = transform.create(config);
         return (record) => side.set(record, change(side.get(record), record));
@@ -76,7 +78,7 @@ export function onKeyOrValue<const D extends ConfigDefinition>(transform: {
 export const nullKeys = {
   "replace.null.with.default": {
     type: "boolean",
-    default: true,
+    default: false,
     importance: "low",
     documentation: "Whether a null field takes the default value of its schema.",
   },

@@ -3,7 +3,7 @@ export { afterAllTests, story } from "./order";
 export { quietPeriod, simulateDelay } from "./pauses";
 export { permutationsOf } from "./permutations";
 export { freePort, freePorts } from "./ports";
-export { openIncidents, remedied } from "./remedied";
+export { advisedSettings, openIncidents, remedied } from "./remedied";
 export { useStallFreeTime } from "./stall-free-time";
 export { runTranscript } from "./transcript";
 export { leavesTurns, turnsOf } from "./turns";

@@ -35,3 +35,16 @@ export function openIncidents(
       .filter(({ isAcknowledged }) => !isAcknowledged)
       .map(({ key, message, repair }) => ({ id: key.split(":")[0], message: `${message} ${repair}` }));
 }
+
+/**
+ * The settings that a message advises, in their order, as a reader would understand `set KEY=VALUE`, `set KEY to VALUE`,
+ * `set KEY` for a boolean, and `… and KEY=VALUE`. Each element is one alternative.
+ */
+export function advisedSettings(message: string): Record<string, string>[] {
+  const setting = String.raw`([a-z]+(?:\.[a-z]+)+)(?:(?:=| to )(\w+))?`;
+  const advice = new RegExp(String.raw`(?:\b[Ss]et |, or (?=\S+=))${setting}(?: and (?=\S+=)${setting})?`, "g");
+  return Array.from(message.matchAll(advice), ([, key, value = "true", otherKey, otherValue]) => ({
+    [key!]: value,
+    ...(otherKey && { [otherKey]: otherValue! }),
+  }));
+}

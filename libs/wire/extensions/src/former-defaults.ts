@@ -20,7 +20,24 @@ const FORMER_DEFAULTS: readonly { readonly classes: RegExp; keys(config: Keys): 
     classes: /(^|\.)(MySql|MariaDb)(Connector)?$/,
     keys: () => ({ "enable.time.adjuster": "true", "zero.date.handling.mode": "substitute" }),
   },
+  { classes: /(^|\.)JdbcSource(Connector)?$/, keys: () => ({ "timestamp.granularity": "connect_logical" }) },
+  { classes: /(^|\.)(FileStream|Http)Sink(Connector)?$/, keys: () => ({ "logical.types": "keep" }) },
+  {
+    classes: /(^|\.)(S3|Hdfs3?|Directory)Sink(Connector)?$/,
+    keys: (config): Keys => (writesLines(config) ? { "json.decimal.format": "BASE64" } : {}),
+  },
+  { classes: /./, keys: (config) => ({ ...protobufKeys(config, "key"), ...protobufKeys(config, "value") }) },
 ];
+
+function writesLines(config: Keys): boolean {
+  const formats = ["format.class", "keys.format.class", "headers.format.class"].map((key) => config[key] ?? "");
+  return formats.some((format) => /(Json|String)Format\s*$/.test(format));
+}
+
+function protobufKeys(config: Keys, part: "key" | "value"): Keys {
+  if (!/(^|\.)Protobuf(Converter)?$/.test(config[`${part}.converter`]?.trim() ?? "")) return {};
+  return { [`${part}.converter.exact.schemas`]: "false", [`${part}.converter.time.digits`]: "3" };
+}
 
 /** The keys that keep the encodings of a connector with this configuration, unless it sets them itself. */
 export function formerDefaultsOf(config: Keys): Keys {

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { isDeepStrictEqual } from "node:util";
 import { remedied, until } from "@moldau/e2e-support";
-import type { ConnectorOffset } from "../../../support/connect/connect-api";
 import { PostgresServer } from "../../../support/connect/postgres-server";
 import type { Keys, Worker } from "./worker";
 
@@ -73,43 +72,15 @@ export function postgresIncidents(worker: Worker): void {
   const tables = (columns: string, ofCopy = columns) =>
     `CREATE TABLE t (id int PRIMARY KEY, ${columns}); CREATE TABLE copy.t (id int PRIMARY KEY, ${ofCopy});`;
 
-  test("deletes and truncations that the sink skips", async () => {
-    await using db = await scene("skips", `${tables("n int")} INSERT INTO t VALUES (1), (2)`);
-    await db.capture({ "skipped.operations": "none" });
-    await db.copy();
-    await db.untilCopied("id", ["1", "2"]);
-    await db.query("DELETE FROM t WHERE id = 1");
-    await remedied("skipped-deletes", worker.incidentsOf(db.sink), async () => {
-      await db.copy({ "delete.enabled": true });
-      await db.query("DELETE FROM copy.t WHERE id = 1; DELETE FROM t; INSERT INTO t VALUES (3)");
-      await worker.acknowledge(db.sink, "skipped-deletes");
-      await db.untilCopied("id", ["3"]);
-    });
-    await db.query("TRUNCATE t");
-    await remedied("skipped-truncations", worker.incidentsOf(db.sink), async () => {
-      await db.copy({ "delete.enabled": true, "truncate.enabled": true });
-      await db.query("DELETE FROM copy.t; INSERT INTO t VALUES (4); TRUNCATE t; INSERT INTO t VALUES (5)");
-      await worker.acknowledge(db.sink, "skipped-truncations");
-      await db.untilCopied("id", ["5"]);
-    });
-  });
-
-  test("an update without a row, and a value that the copy rounds", async () => {
-    await using db = await scene("lossy", `${tables("tod time(3)", "tod time(0)")} INSERT INTO t VALUES (1)`);
+  test("an update without a row, in a sink that deletes", async () => {
+    await using db = await scene("lossy", `${tables("tod time(3)")} INSERT INTO t VALUES (1)`);
     await db.capture();
-    await db.copy({ "insert.mode": "update" });
+    await db.copy({ "insert.mode": "update", "delete.enabled": true });
     await remedied("skipped-updates", worker.incidentsOf(db.sink), async () => {
       await db.copy();
       await worker.acknowledge(db.sink, "skipped-updates");
       await db.query("UPDATE t SET tod = '10:00:00'");
       await db.untilCopied("tod", ["10:00:00"]);
-    });
-    await db.query("UPDATE t SET tod = '10:00:00.125'");
-    await remedied("rounded-values", worker.incidentsOf(db.sink), async () => {
-      await db.query("ALTER TABLE copy.t ALTER tod TYPE time(3)");
-      await worker.acknowledge(db.sink, "rounded-values");
-      await db.query("UPDATE t SET tod = tod");
-      await db.untilCopied("tod", ["10:00:00.125"]);
     });
   });
 
@@ -247,42 +218,6 @@ export function postgresIncidents(worker: Worker): void {
       await db.query("INSERT INTO t_1 VALUES (2)");
       await until("its rows", async () => (await db.query("SELECT FROM copy.t_1")).rowCount === 2);
       await db.untilCopied("id", []);
-    });
-  });
-
-  test("a row that is committed after a later one was polled", async () => {
-    await using db = await scene("late", "CREATE TABLE t (id int PRIMARY KEY, at timestamp NOT NULL)");
-    const polling = {
-      "connector.class": "JdbcSourceConnector",
-      "table.whitelist": "t",
-      "topic.prefix": "late.",
-      mode: "timestamp+incrementing",
-      "timestamp.column.name": "at",
-      "incrementing.column.name": "id",
-      "poll.interval.ms": 100,
-      ...db.login,
-    };
-    const insert = (id: number, ago: string) =>
-      db.query(`INSERT INTO t VALUES (${id}, now() AT TIME ZONE 'UTC' - interval '${ago}')`);
-    async function polledIds(): Promise<number[]> {
-      const read = worker.admin.readRecords({ topic: "late.t", partition: 0, offset: 0 }, { bytesMax: 2 ** 20 });
-      const { records } = await read.catch(() => ({ records: [] }));
-      return Array.from(records, ({ value }) => Number(/"id":(\d+)/.exec(Buffer.from(value!).toString())![1]));
-    }
-    await insert(1, "5 hours");
-    await worker.configure(db.source, polling);
-    await until("the first row", async () => (await polledIds()).includes(1));
-    await insert(3, "3 hours");
-    await until("the later row", async () => (await polledIds()).includes(3));
-    await insert(2, "4 hours");
-    await remedied("late-rows", worker.incidentsOf(db.source), async (message) => {
-      const offset = JSON.parse(/after the offset (\{.*\})/.exec(message)![1]!) as Record<string, unknown>;
-      await worker.api.stop(db.source);
-      const [{ partition }] = (await worker.api.offsets(db.source)) as [ConnectorOffset];
-      const delayed = { ...polling, "timestamp.delay.interval.ms": 3_600_000 };
-      await worker.configure(db.source, delayed, [{ partition, offset }]);
-      await until("the missed row", async () => (await polledIds()).includes(2));
-      await worker.acknowledge(db.source, "late-rows");
     });
   });
 }

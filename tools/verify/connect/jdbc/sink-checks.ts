@@ -159,18 +159,7 @@ export const sinkChecks: Checks<Subject> = {
       assert.match((await rowsOf(db, `SELECT concat(${name}) AS x FROM narrow`))[0]!, stored);
   },
 
-  async "skipped deletes, and digits that a filled table rounds, are reported"(db) {
-    await db.query("CREATE TABLE lossy (id int PRIMARY KEY, tod time(0)); INSERT INTO lossy VALUES (1, NULL)");
-    const lines: string[] = [];
-    const config = { ...db.config, "insert.mode": "upsert", "pk.mode": "record_key" };
-    const sink = await testSink(debeziumSink, { config, onLog: (_, line) => lines.push(line) });
-    await sink
-      .put([recordOf("lossy", 1), recordOf("lossy", 2, { tod: [Schemas.time(), 1] })])
-      .finally(() => sink.close());
-    assert.match(lines.join(), /deletes in lossy are skipped.*rounds values of lossy\.tod/);
-  },
-
-  async "nanoseconds are rounded with one warning, and other digits only with rounding.enabled"(db) {
+  async "digits of times are rounded only with rounding.enabled, with one warning"(db) {
     await db.query("CREATE TABLE fine (id int PRIMARY KEY, tod time(6), coarse time(0))");
     const nanos = debezium("int64", "time.NanoTime");
     const records = [
@@ -179,7 +168,8 @@ export const sinkChecks: Checks<Subject> = {
       recordOf("fine", 3, { tod: [nanos, 1_000_002_003] }),
     ];
     const strict = await open(db, { "auto.evolve": false });
-    await strict.put(records.slice(0, 1)).finally(() => strict.close());
+    await strict.put(records).finally(() => strict.close());
+    assert.equal(strict.rejected.length, records.length);
     assert.match(strict.rejected[0]!.error.message, /set rounding\.enabled/);
     const warnings = await warningsOf(db, { "rounding.enabled": true }, records);
     assert.deepEqual(
@@ -195,10 +185,13 @@ export const sinkChecks: Checks<Subject> = {
     );
   },
 
-  async "a decimal with more digits than any type holds is rounded with one warning"(db) {
+  async "a decimal with more digits than any type holds is rounded only with rounding.enabled"(db) {
     const value = `1.${"1".repeat(40)}`;
     const records = [1, 2].map((id) => recordOf("finest", id, { n: [Schemas.decimal(40), Decimal.parse(value)] }));
-    const warnings = await warningsOf(db, {}, records);
+    const strict = await open(db);
+    await strict.put(records).finally(() => strict.close());
+    assert.equal(strict.rejected.length, db.isPostgres ? 0 : 2);
+    const warnings = await warningsOf(db, { "rounding.enabled": true }, records);
     const stored = await rowsOf(db, "SELECT concat(n) AS x FROM finest");
     const expected = stored[0] === value ? [value] : [value.slice(0, 32), "rounds values of finest.n"];
     assert.deepEqual(

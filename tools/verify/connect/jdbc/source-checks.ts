@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { setTimeout as delay } from "node:timers/promises";
 import { Decimal, type StoredOffset, type Struct, type StructSchema, testSource } from "@moldau/connect";
 import { jdbcSource } from "@moldau/connectors-jdbc";
-import { until } from "../../../support/cluster";
 import type { Checks } from "../../../support/suites";
 import type { Subject } from "./subject";
 
@@ -22,7 +22,7 @@ export const sourceChecks: Checks<Subject> = {
     assert.match(lines.join(), /Some tables do not exist/);
   },
 
-  async "a row that appears before the offset is an incident"(db) {
+  async "a row that appears before the offset is read, with the rest of its range"(db) {
     await db.query(`CREATE TABLE late (id int PRIMARY KEY, t ${timestampType(db)} NOT NULL)`);
     await db.query("INSERT INTO late VALUES (1, '2024-01-01'), (3, '2024-01-03'), (4, '2024-01-03')");
     const [id, time] = [{ "incrementing.column.name": "id" }, { "timestamp.column.name": "t" }];
@@ -33,12 +33,59 @@ export const sourceChecks: Checks<Subject> = {
       const source = await testSource(jdbcSource, { config, onLog: (_, line) => lines.push(line) });
       await source.take(3);
       await db.query("INSERT INTO late VALUES (2, '2024-01-02')");
-      const polling = source.take(1);
-      await until("the row is reported", () => lines.some((line) => line.includes("missed at least 1 of")));
-      await source.close();
-      await polling;
+      assert.deepEqual(idsOf(await source.take(4).finally(() => source.close())).sort(), [1, 2, 3, 4]);
+      assert.match(lines.join(), /1 of the rows of \w+\.late .* appeared after later ones/);
       await db.query("DELETE FROM late WHERE id = 2");
     }
+  },
+
+  async "rows wait for an open transaction with an earlier row, and arrive once and in order"(db) {
+    const modes = {
+      incrementing: { "table.whitelist": "slow" },
+      timestamp: { "table.whitelist": "slow" },
+      "timestamp+incrementing": { query: "SELECT * FROM slow", "topic.prefix": "slow" },
+    };
+    for (const [mode, origin] of Object.entries(modes)) {
+      await db.query(
+        `DROP TABLE IF EXISTS slow; CREATE TABLE slow (id int PRIMARY KEY, t ${timestampType(db)} NOT NULL)`,
+      );
+      const insert = (id: number) => `INSERT INTO slow VALUES (${id}, '2024-01-0${id}')`;
+      const source = await open(db, {
+        mode,
+        ...origin,
+        "incrementing.column.name": "id",
+        "timestamp.column.name": "t",
+      });
+      await using slow = await db.session();
+      await slow.query("BEGIN");
+      // In PostgreSQL, now() is the start of the transaction, however late it writes.
+      const writesLate = db.isPostgres && mode === "timestamp";
+      if (!writesLate) await slow.query(insert(1));
+      await db.query(insert(2));
+      const reading = source.take(3);
+      await delay(400);
+      if (writesLate) await slow.query(insert(1));
+      await slow.query("COMMIT");
+      await db.query(insert(3));
+      assert.deepEqual(idsOf(await reading.finally(() => source.close())), [1, 2, 3], mode);
+    }
+  },
+
+  async "ids that concurrent writers commit in any order all arrive once"(db) {
+    await db.query(`CREATE TABLE busy (id ${db.isPostgres ? "serial" : "int AUTO_INCREMENT"} PRIMARY KEY, n int)`);
+    const source = await open(db, { mode: "incrementing", "table.whitelist": "busy", "poll.interval.ms": 1 });
+    const reading = source.take(200);
+    const write = async (writer: number) => {
+      await using session = await db.session();
+      for (let n = 0; n < 50; n++) {
+        for (const sql of ["BEGIN", `INSERT INTO busy (n) VALUES (${n})`]) await session.query(sql);
+        await delay((n * (writer + 3)) % 17);
+        await session.query("COMMIT");
+      }
+    };
+    await Promise.all([0, 1, 2, 3].map(write));
+    const ids = Array.from({ length: 200 }, (_, i) => i + 1);
+    assert.deepEqual(idsOf(await reading.finally(() => source.close())), ids);
   },
 
   async "a column that is added during a poll is in the rows that have it"(db) {
@@ -80,7 +127,7 @@ export const sourceChecks: Checks<Subject> = {
       s: "ž😀",
       b: Buffer.from("ab"),
       d: -1,
-      t: Date.UTC(2024, 6, 1, 10, 0, 0, 500),
+      t: Date.UTC(2024, 6, 1, 10, 0, 0, 500) * 1000,
     });
     const types = (first!.valueSchema as StructSchema).fields.map(
       ({ schema }) => `${schema.type}${schema.optional ? "?" : ""}`,

@@ -1,11 +1,17 @@
 import { type Schema, Schemas, type SinkRecord, type Value } from "@moldau/connect";
 
+export interface Session extends AsyncDisposable {
+  query(sql: string): Promise<unknown>;
+}
+
 /** A running database. */
 export interface Subject {
   readonly isPostgres: boolean;
   /** The connection keys. */
   readonly config: Readonly<Record<string, string>>;
   query(sql: string): Promise<Record<string, unknown>[]>;
+  /** Another connection. */
+  session(): Promise<Session>;
   kill(): Promise<void>;
   restart(): Promise<void>;
 }

@@ -3,9 +3,10 @@ import { findMysql, MysqlServer } from "../../../support/connect/mysql-server";
 import { findPostgres, PostgresServer } from "../../../support/connect/postgres-server";
 import { checkEach, describeUnless } from "../../../support/suites";
 import { formChecks } from "./form-checks";
+import { remedyChecks } from "./remedy-checks";
 import { sinkChecks } from "./sink-checks";
 import { sourceChecks } from "./source-checks";
-import type { Subject } from "./subject";
+import type { Session, Subject } from "./subject";
 
 for (const kind of ["postgresql", "mysql", "mariadb"] as const) {
   const isPostgres = kind === "postgresql";
@@ -16,7 +17,7 @@ for (const kind of ["postgresql", "mysql", "mariadb"] as const) {
     beforeAll(async () => (server = isPostgres ? await PostgresServer.start() : await MysqlServer.start(kind)));
     afterAll(() => server.stop());
 
-    checkEach<Subject>({ ...formChecks, ...sourceChecks, ...sinkChecks }, () => ({
+    checkEach<Subject>({ ...formChecks, ...sourceChecks, ...sinkChecks, ...remedyChecks }, () => ({
       isPostgres,
       config: {
         "connection.url": `jdbc:${kind}://${server.host}:${server.port}/${isPostgres ? "postgres" : "test"}`,
@@ -24,6 +25,13 @@ for (const kind of ["postgresql", "mysql", "mariadb"] as const) {
         "connection.password": server.password,
       },
       query: (sql) => server.query(sql),
+      async session() {
+        const client = await server.connect();
+        return {
+          query: (sql) => (client as Pick<Session, "query">).query(sql),
+          [Symbol.asyncDispose]: () => client.end(),
+        };
+      },
       kill: () => server.kill(),
       restart: () => server.restart(),
     }));

@@ -12,7 +12,9 @@ const write = (schema: Schema | undefined, value: Value | undefined): unknown =>
 
 /** The record after our transform, null if it is dropped, or "error". */
 export function apply(test: Case): unknown {
-  const transform = testTransform(plugins.find(({ name }) => name === test.type) as Transform, test.config);
+  // Java's default is given to the transforms that have the key.
+  const config = { "replace.null.with.default": "true", ...test.config };
+  const transform = testTransform(plugins.find(({ name }) => name === test.type) as Transform, config);
   const [key, value] = [read(test.key), read(test.value)];
   const record: Partial<SinkRecord> = {
     topic: "shop.public.orders",

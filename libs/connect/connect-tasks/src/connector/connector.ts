@@ -5,7 +5,7 @@
 import { isHiddenFromPattern, JavaPattern } from "@moldau/base";
 import { type Admin, createAdmin } from "@moldau/client";
 import { ConfigError } from "@moldau/connect";
-import type { ApplyTransform, ConfigDefinition, ConfigOf, Context, Properties } from "@moldau/connect";
+import type { ConfigDefinition, ConfigOf, Context, Properties } from "@moldau/connect";
 import type { SinkConnector, SourceConnector } from "@moldau/connect";
 import { asCapture, isCapture, rejectedByCapture, replacedByCapture } from "@moldau/extensions";
 import { type CommonConfig, commonDefinition, connectorKeys, sinkKeys, sourceKeys } from "../keys/common-keys";
@@ -15,16 +15,15 @@ import type { Scope } from "../thread/scope";
 import { type Clients, resolveClients } from "./clients";
 import { Findings } from "./findings";
 import { type CodecOptions, createRecordCodec, type RecordCodec } from "./record-codec";
-import { createTransformChain } from "./transform-chain";
+import { createTransformChain, type TransformChain } from "./transform-chain";
 
 export type ConnectorPlugin = SourceConnector | SinkConnector;
 
-export interface Connector<P extends ConnectorPlugin = ConnectorPlugin> {
+export interface Connector<P extends ConnectorPlugin = ConnectorPlugin> extends TransformChain {
   readonly name: string;
   readonly plugin: P;
   readonly context: Context<ConfigOf<ConfigDefinition>>;
   readonly common: CommonConfig;
-  readonly transform: ApplyTransform;
   readonly codec: RecordCodec;
   readonly clients: Clients;
   /** It has the connector's credentials, and connects on first use. */
@@ -44,7 +43,6 @@ export interface Assembly {
 const SECTIONS = /^(?:transforms|predicates|(?:key|value|header)\.converter|(?:producer|consumer|admin)\.override)\./;
 const IGNORED_KEYS = ["tasks.max.enforce", "config.action.reload", "connector.plugin.version"];
 const INCOMPATIBLE_SCHEMAS = "incompatible.schema.handling.mode";
-const KEEPING_NULLS = { "replace.null.with.default": "false", "ignore.default.for.nullables": "true" };
 
 export function isSource(connector: Connector): connector is Connector<SourceConnector> {
   return connector.plugin.kind === "source";
@@ -82,16 +80,15 @@ export async function assemble(given: Properties, scope: Scope): Promise<Assembl
   // The remaining checks need the common keys, and an invalid key has no value.
   if (parsed.errors.some(({ key }) => key !== "name")) return { findings, plugin };
   const common = parsed.config;
-  if (plugin.keepsNulls) findings.defaults = KEEPING_NULLS;
 
-  const transform = await createTransformChain(common, properties, scope, findings);
+  const chain = await createTransformChain(common, properties, scope, findings);
   const incompatibleSchemas = config?.[INCOMPATIBLE_SCHEMAS] as CodecOptions["incompatibleSchemas"];
   const codec = await createRecordCodec(properties, scope, findings, { incompatibleSchemas });
   const clients = await resolveClients(properties, worker, findings);
   const topicGroups =
     plugin.kind === "source" ? readTopicGroups(common["topic.creation.groups"], properties, findings) : [];
   checkDeadLetters(common, findings);
-  if (plugin.kind === "source" && plugin.keepsNulls && codec) warnOfProtobuf(codec, findings);
+  if (plugin.kind === "source") checkBoundary(common, scope, findings);
   if (incompatibleSchemas && properties[INCOMPATIBLE_SCHEMAS] === undefined && codec) warnOfMigrations(codec, findings);
   await findings.attempt({ key: "connector.class" }, () =>
     plugin.kind === "sink" ? checkInput(plugin, common) : config && checkExactlyOnce(plugin, config, common, scope),
@@ -107,7 +104,7 @@ export async function assemble(given: Properties, scope: Scope): Promise<Assembl
     plugin,
     context,
     common,
-    transform,
+    ...chain,
     codec,
     clients,
     admin,
@@ -135,15 +132,14 @@ function checkDeadLetters(common: CommonConfig, findings: Findings): void {
   findings.warnings.push({ key, message: `${key} receives no records unless errors.tolerance is all.` });
 }
 
-function warnOfProtobuf({ steps }: RecordCodec, findings: Findings): void {
-  for (const part of ["key", "value"] as const) {
-    const { className, config } = steps[part];
-    if (!className.endsWith("ProtobufConverter") || config?.["exact.schemas"]) continue;
-    const message =
-      "Protobuf loses the defaults of columns and the names of Debezium's types, and writes a NULL array as an empty one. " +
-      `For an exact copy, set ${part}.converter.exact.schemas=true before the topics have records.`;
-    findings.warnings.push({ key: `${part}.converter`, message });
+function checkBoundary(common: CommonConfig, scope: Scope, { unused }: Findings): void {
+  const [key, intervalKey] = ["transaction.boundary", "transaction.boundary.interval.ms"] as const;
+  if (common[key] !== "poll" && !isExactlyOnce(scope)) {
+    const message = `${key} has no effect without exactly-once delivery. Remove it, or set the workers' exactly.once.source.support=enabled.`;
+    unused.push({ key, message });
   }
+  if (common[intervalKey] !== undefined && common[key] !== "interval")
+    unused.push({ key: intervalKey, message: `${intervalKey} has no effect. Remove it, or set ${key}=interval.` });
 }
 
 function warnOfMigrations({ steps }: RecordCodec, findings: Findings): void {

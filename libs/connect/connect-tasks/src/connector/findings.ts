@@ -6,10 +6,10 @@ import { messageOf } from "./failures";
 
 /** Collects all problems of a configuration, so that validation reports them together. */
 export class Findings {
-  /** Replaces the defaults of these keys in the sections that are parsed from now on. */
-  defaults: Properties = {};
   readonly errors: ConfigProblem[] = [];
   readonly warnings: ConfigProblem[] = [];
+  /** Keys that have no effect. They fail validation, but do not stop a connector that is already stored with them. */
+  readonly unused: ConfigProblem[] = [];
   /** The keys that apply to this configuration. Those of transforms depend on their types. */
   readonly keys: KeyInfo[] = [];
 
@@ -23,11 +23,10 @@ export class Findings {
       isForeign,
     }: { prefix?: string; isListed?: boolean; isForeign?: (key: string) => boolean },
   ): ConfigOf<D> | undefined {
-    const defaults = Object.entries(this.defaults).filter(([key]) => Object.hasOwn(plugin.config ?? {}, key));
-    const given = { ...Object.fromEntries(defaults.map(([key, value]) => [prefix + key, value])), ...properties };
-    const { config, errors, warnings } = parseSection(plugin, given, prefix, isForeign);
+    const { config, errors, warnings, unused } = parseSection(plugin, properties, prefix, isForeign);
     this.errors.push(...errors);
     this.warnings.push(...warnings);
+    this.unused.push(...unused);
     if (isListed) this.keys.push(...keysOf(plugin.config, prefix));
     return errors.length === 0 ? config : undefined;
   }

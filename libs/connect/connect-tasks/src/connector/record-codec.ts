@@ -1,6 +1,6 @@
 // Applies the converters of keys, values and headers. Nothing here creates a promise unless a converter waits for its registry.
 import type { Header as RawHeader, IncomingRecord } from "@moldau/client";
-import { ConfigError, withPrefix } from "@moldau/connect";
+import { type Access, ConfigError, parseConfig, withPrefix } from "@moldau/connect";
 import type { ConnectRecord, Header, Properties, Schema, SinkRecord, Value } from "@moldau/connect";
 import type { Converter, ConverterContext, ConverterPlugin, SchemaAndValue } from "@moldau/connectors-converters";
 import type { Scope } from "../thread/scope";
@@ -9,6 +9,8 @@ import type { Findings } from "./findings";
 
 type Part = ConverterContext["part"];
 type Bytes = Uint8Array | null;
+
+const UNRESTRICTED: Access = { path: (path) => Promise.resolve(path), address: () => undefined };
 
 export interface ConverterStep extends Step {
   readonly converter: Converter;
@@ -128,10 +130,7 @@ export async function createRecordCodec(
   return key && value && header && new RecordCodec({ key, value, header });
 }
 
-/**
- * As in Kafka, a converter has either the connector's keys or the worker's, never both. A connector therefore cannot send the
- * worker's registry credentials to another URL.
- */
+/** A connector that does not name the converter gets the worker's, and its own keys take precedence over the worker's. */
 async function createConverter(
   { part, incompatibleSchemas }: CodecOptions & { part: Part },
   given: Properties,
@@ -142,26 +141,27 @@ async function createConverter(
   const key = `${part}.converter` as const;
   const prefix = `${key}.`;
   const ownName = given[key]?.trim();
-  if (!ownName) {
-    for (const unused of Object.keys(given).filter((each) => each.startsWith(prefix))) {
-      findings.warnings.push({
-        key: unused,
-        message: `${unused} has no effect unless the connector also sets ${key}.`,
-      });
-    }
-  }
-  const properties = ownName ? given : workerProperties;
   const plugin = await findings.attempt({ key }, async () => {
     const kinds = part === "header" ? (["converter", "header_converter"] as const) : (["converter"] as const);
     const found = (await catalog).find(ownName || workerConfig[key], kinds) as ConverterPlugin;
     if (part !== "header" || found.kind === "header_converter" || found.convertsHeaders) return found;
     throw new ConfigError(`${found.name} cannot convert headers.`);
   });
-  const isForeign = (name: string) => name === "plugin.version";
-  const config = plugin && findings.parse(plugin, properties, { prefix, isListed: false, isForeign });
-  if (!plugin || !config) return undefined;
+  if (!plugin) return undefined;
+  const own = Object.keys(withPrefix(given, prefix));
+  // With a text of its own, such as a URL, a connector could send the worker's credentials elsewhere.
+  const keepsWorkerTexts = !ownName && own.every((name) => isChoice(plugin, name));
+  const inherited = Object.entries(ownName ? {} : withPrefix(workerProperties, prefix))
+    .filter(([name]) => keepsWorkerTexts || isChoice(plugin, name))
+    .map(([name, value]) => [prefix + name, value] as const);
+  const properties = { ...Object.fromEntries(inherited), ...given };
+  // An unknown key of the worker is not the connector's fault. An unsupported one still fails it.
+  const isUnknown = (name: string) => parseConfig(plugin, { [name]: "" }).unused.length > 0;
+  const isForeign = (name: string) => name === "plugin.version" || (!own.includes(name) && isUnknown(name));
+  const config = findings.parse(plugin, properties, { prefix, isListed: false, isForeign });
+  if (!config) return undefined;
   // The operator's own files need no permission.
-  const allowed = ownName ? access : { path: (path: string) => Promise.resolve(path), address: () => undefined };
+  const allowed = keepsWorkerTexts ? UNRESTRICTED : access;
   const context = {
     part,
     incompatibleSchemas,
@@ -171,4 +171,11 @@ async function createConverter(
   };
   const converter = await findings.attempt({ key, prefix }, () => plugin.create(config, context));
   return converter && { ...converterStep(part, plugin.name, scope.own(converter)), config };
+}
+
+/** Whether the key has a boolean, a number or one of some fixed values, and so can name no host, file or secret. */
+function isChoice({ config = {} }: ConverterPlugin, name: string): boolean {
+  const definition = Object.hasOwn(config, name) ? config[name] : undefined;
+  if (definition === undefined) return false;
+  return ["boolean", "int", "long", "double"].includes(definition.type) || definition.values !== undefined;
 }

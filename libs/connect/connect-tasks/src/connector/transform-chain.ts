@@ -1,4 +1,4 @@
-import { withPrefix } from "@moldau/connect";
+import { ConfigError, errorKindOf, withPrefix } from "@moldau/connect";
 import type {
   ApplyTransform,
   ConfigDefinition,
@@ -16,6 +16,14 @@ type Test = (record: ConnectRecord) => boolean;
 
 interface Link extends Step {
   readonly apply: ApplyTransform;
+  /** The start of its keys. */
+  readonly prefix: string;
+}
+
+export interface TransformChain {
+  readonly transform: ApplyTransform;
+  /** Whether one of the transforms masks or removes fields. */
+  readonly hidesData: boolean;
 }
 
 const typeKey = { type: { type: "class", required: true, documentation: "The name of the plug-in." } } as const;
@@ -33,7 +41,7 @@ export async function createTransformChain(
   properties: Properties,
   scope: Scope,
   findings: Findings,
-): Promise<ApplyTransform> {
+): Promise<TransformChain> {
   const catalog = await scope.worker.catalog;
 
   async function findAndConfigure<P extends Transform | Predicate>(
@@ -60,6 +68,7 @@ export async function createTransformChain(
   }
 
   const links: Link[] = [];
+  let hidesData = false;
   for (const alias of aliases.transforms) {
     const prefix = `transforms.${alias}.`;
     const found = await findAndConfigure<Transform>(prefix, "transformation", conditionKeys);
@@ -74,7 +83,9 @@ export async function createTransformChain(
     }
     const test = predicate ? tests.get(predicate) : undefined;
     if (apply === undefined) continue;
+    hidesData ||= plugin.hidesData === true;
     links.push({
+      prefix,
       stage: "TRANSFORMATION",
       className: plugin.name,
       label: `The transform ${alias}`,
@@ -85,9 +96,10 @@ export async function createTransformChain(
   for (const key of Object.keys(properties)) {
     const list = /^(transforms|predicates)\./.exec(key)?.[1] as keyof typeof aliases | undefined;
     if (list === undefined || aliases[list].some((alias) => key.startsWith(`${list}.${alias}.`))) continue;
-    findings.warnings.push({ key, message: `${key} has no effect, because the key ${list} does not list its name.` });
+    const message = `${key} has no effect, because the key ${list} does not list its name. List it, or remove the key.`;
+    findings.unused.push({ key, message });
   }
-  return (record) => applyAll(links, record);
+  return { transform: (record) => applyAll(links, record), hidesData };
 }
 
 function applyAll(links: readonly Link[], given: ConnectRecord): ConnectRecord | null {
@@ -100,7 +112,12 @@ function applyAll(links: readonly Link[], given: ConnectRecord): ConnectRecord |
         throw new Error("A transform must return a record or null, without waiting.");
       record = result;
     } catch (error) {
-      throw blame(link, error);
+      if (errorKindOf(error) !== "config") throw blame(link, error);
+      const { message, key = "type" } = error as ConfigError;
+      throw new ConfigError(`${link.label} does not fit a record of ${record.topic}. ${message}`, {
+        key: link.prefix + key,
+        cause: error,
+      });
     }
   }
   return record;

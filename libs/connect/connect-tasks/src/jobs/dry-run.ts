@@ -1,11 +1,19 @@
 // Shows a connector's first records after its transforms. It starts without offsets, and it does not start a sink.
 import { setImmediate } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
-import { formatJson } from "@moldau/connect";
-import type { ConnectRecord, Properties, SourceConnector, SourceRecord } from "@moldau/connect";
+import type { IncomingRecord } from "@moldau/client";
+import { errorKindOf, formatJson } from "@moldau/connect";
+import type {
+  ConfigError,
+  ConfigProblem,
+  ConnectRecord,
+  Properties,
+  SourceConnector,
+  SourceRecord,
+} from "@moldau/connect";
 import type { DryRun, PreviewRecord, TaskError } from "../api";
 import { type Connector, isSource, openConnector, readsTopic } from "../connector/connector";
-import { BadRecord, messageOf, placeOfIncoming, placeOfSource, type RecordPlace } from "../connector/failures";
+import { BadRecord, blame, messageOf, placeOfIncoming, placeOfSource, type RecordPlace } from "../connector/failures";
 import { partitionsOf, rangesOf, readRanges } from "../connector/topics";
 import { convert } from "../sink/sink-writer";
 import { batchOf, closeItems, pollStep } from "../source/source-loop";
@@ -15,11 +23,17 @@ import { taskConfigs } from "./task-configs";
 const RECORDS_MAX = 10;
 /** A source that has delivered some records may have no more. */
 const IDLE_MS = 1_500;
+/** How long validation waits for sample records. */
+const SAMPLING_MS = 4_000;
+/** The last offsets of a partition can be tombstones and transaction markers. */
+const SAMPLED_OFFSETS = 4;
 
 /** Stops the job when it has enough, or when no more records seem to come. */
 class Preview implements DryRun {
   readonly records: PreviewRecord[] = [];
   readonly errors: TaskError[] = [];
+  /** The settings that do not fit a record. */
+  readonly unmatched: ConfigProblem[] = [];
   private idle: NodeJS.Timeout | undefined;
 
   constructor(private readonly scope: Scope) {}
@@ -31,6 +45,8 @@ class Preview implements DryRun {
       this.records.push(previewOf(record));
       this.progressed();
     } catch (error) {
+      const key = errorKindOf(error) === "config" ? (error as ConfigError).key : undefined;
+      if (key !== undefined) this.unmatched.push({ key, message: messageOf(error) });
       if (!(error instanceof BadRecord)) throw error;
       this.addError(error.at(place()));
     }
@@ -58,12 +74,28 @@ export async function openFirstTask(properties: Properties, scope: Scope): Promi
 
 export async function dryRun(properties: Properties, scope: Scope): Promise<DryRun> {
   const connector = await openFirstTask(properties, scope);
+  const { records, errors } = await runPreview(connector, { timeoutMs: scope.worker.config["validation.timeout.ms"] });
+  return { records, errors };
+}
+
+/** Applies the connector's rules to a source's first records, or to a sink's latest, and returns the settings that do not fit them. */
+export async function unmatchedRules(properties: Properties, scope: Scope): Promise<ConfigProblem[]> {
+  const connector = await openFirstTask(properties, scope);
+  return (await runPreview(connector, { timeoutMs: SAMPLING_MS, offsetsMax: SAMPLED_OFFSETS })).unmatched;
+}
+
+/** A sink's preview begins at most `offsetsMax` before the end of each partition. */
+async function runPreview(
+  connector: Connector,
+  { timeoutMs, offsetsMax = Infinity }: { timeoutMs: number; offsetsMax?: number },
+): Promise<Preview> {
+  const { scope } = connector;
   const preview = new Preview(scope);
-  const timer = setTimeout(() => scope.stop(), timerMs(scope.worker.config["validation.timeout.ms"]));
-  const previewing = isSource(connector) ? previewSource(connector, preview) : previewSink(connector, preview);
-  await previewing.catch((error: unknown) => preview.addError(error));
+  const timer = setTimeout(() => scope.stop(), timerMs(timeoutMs));
+  const work = isSource(connector) ? previewSource(connector, preview) : previewSink(connector, preview, offsetsMax);
+  await work.catch((error: unknown) => preview.addError(error));
   clearTimeout(timer);
-  return { records: preview.records, errors: preview.errors };
+  return preview;
 }
 
 async function previewSource(connector: Connector<SourceConnector>, preview: Preview): Promise<void> {
@@ -108,8 +140,18 @@ async function previewSource(connector: Connector<SourceConnector>, preview: Pre
   }
 }
 
-async function previewSink(connector: Connector, preview: Preview): Promise<void> {
-  const { admin, common, clients, scope } = connector;
+async function previewSink(connector: Connector, preview: Preview, offsetsMax: number): Promise<void> {
+  const { admin, common, clients, scope, plugin, context } = connector;
+  const check = plugin.kind === "sink" ? plugin.ruleCheck?.(context) : undefined;
+  const checked = async (incoming: IncomingRecord) => {
+    const record = await convert(connector, incoming);
+    try {
+      if (record) check?.(record);
+    } catch (error) {
+      throw blame({ stage: "TASK_PUT", className: plugin.name, label: "The sink" }, error);
+    }
+    return record;
+  };
   const listed =
     common.topics.length > 0
       ? common.topics
@@ -120,16 +162,16 @@ async function previewSink(connector: Connector, preview: Preview): Promise<void
     if (found.length === 0) preview.addError(new Error(`The topic ${topic} does not exist.`));
     partitions.push(...found);
   }
-  for await (const records of readRanges(
-    clients.consumer,
-    await rangesOf(admin, partitions, "read_committed"),
-    scope.signal,
-  )) {
+  const ranges = (await rangesOf(admin, partitions, "read_committed")).map((range) => ({
+    ...range,
+    start: Math.max(range.start, range.end - offsetsMax),
+  }));
+  for await (const records of readRanges(clients.consumer, ranges, scope.signal)) {
     for (const record of records) {
       if (!scope.isStopping)
         await preview.add(
           () => placeOfIncoming(record),
-          () => convert(connector, record),
+          () => checked(record),
         );
     }
   }

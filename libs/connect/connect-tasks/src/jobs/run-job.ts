@@ -13,7 +13,7 @@ import { runSource } from "../source/source-loop";
 import { describePlugin } from "../thread/plugins";
 import type { Scope } from "../thread/scope";
 import { pendingRepairs, verifyOrRepair, verifyTables } from "../verify/repair";
-import { dryRun } from "./dry-run";
+import { dryRun, unmatchedRules } from "./dry-run";
 import { alterOffsets, listOffsets, resetOffsets } from "./offsets";
 import { replay } from "./replay";
 import { snapshot } from "./snapshot";
@@ -33,6 +33,7 @@ const runners: { readonly [N in JobName]: Runner<N> } = {
   },
   validate,
   dryRun,
+  unmatchedRules,
   task: runTask,
   taskConfigs: withConnector(taskConfigs),
   offsets: withConnector(listOffsets),

@@ -14,12 +14,13 @@ export async function validate(
   properties: Properties,
   scope: Scope,
   { connect }: { connect: boolean },
-): Promise<Validation> {
+): Promise<Validation & { hidesData: boolean }> {
   const { findings, plugin, connector } = await assemble(properties, scope);
   if (connector && connect) {
     await Promise.all([testConnections(connector, findings), briefly(warnOfMissingTopics(connector, findings))]);
   }
-  const { errors, warnings } = findings;
+  const { warnings } = findings;
+  const errors = [...findings.errors, ...findings.unused];
   const definitions = new Map<string, KeyInfo | undefined>(findings.keys.map((key) => [key.name, key]));
   // A key with a problem is listed even if it has no definition.
   for (const { key } of [...errors, ...warnings]) definitions.set(key, definitions.get(key));
@@ -27,6 +28,7 @@ export async function validate(
     problems.filter(({ key }) => key === (name ?? key)).map(({ message }) => message);
   return {
     plugin: plugin && describePlugin(plugin),
+    hidesData: connector !== undefined && hidesData(connector),
     errors: messagesOf(errors),
     warnings: messagesOf(warnings),
     keys: [...definitions].map(([name, definition]): ValidatedKey => {
@@ -41,6 +43,11 @@ export async function validate(
       };
     }),
   };
+}
+
+function hidesData(connector: Connector): boolean {
+  const { plugin, context } = connector;
+  return connector.hidesData || (plugin.kind === "sink" && plugin.ruleCheck?.(context) !== undefined);
 }
 
 async function testConnections({ plugin, context, codec, admin, scope }: Connector, findings: Findings): Promise<void> {

@@ -123,5 +123,6 @@ export function readRuntimeConfig(properties: Properties): { config: RuntimeConf
   const all = [own, ...CLIENT_ROLES.map((role) => parseSection(clientKeys(role), properties, `${role}.`))];
   const errors = all.flatMap(({ errors }) => errors);
   if (errors.length > 0) throw new ConfigError(errors.map(({ message }) => message).join(" "), { key: errors[0]!.key });
-  return { config: own.config, warnings: all.flatMap(({ warnings }) => warnings.map(({ message }) => message)) };
+  const ignored = all.flatMap(({ warnings, unused }) => [...warnings, ...unused]);
+  return { config: own.config, warnings: ignored.map(({ message }) => message) };
 }

@@ -16,7 +16,7 @@ export function parseSection<D extends ConfigDefinition>(
   const full = (name: string): string => prefix + name;
   const definitions = Object.entries(plugin.config ?? {});
   const unsupported = Object.entries(plugin.unsupportedKeys ?? {});
-  const { config, errors, warnings } = parseConfig(
+  const { config, ...problems } = parseConfig(
     {
       config: Object.fromEntries(
         definitions.map(([name, key]) => [full(name), { ...key, aliases: key.aliases?.map(full) }]),
@@ -29,5 +29,5 @@ export function parseSection<D extends ConfigDefinition>(
     (key) => !key.startsWith(prefix) || isForeign(key.slice(prefix.length)),
   );
   const values = Object.fromEntries(definitions.map(([name]) => [name, config[full(name)]]));
-  return { config: values as ConfigOf<D>, errors, warnings };
+  return { config: values as ConfigOf<D>, ...problems };
 }

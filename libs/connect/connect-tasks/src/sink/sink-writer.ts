@@ -240,9 +240,14 @@ export class SinkWriter {
       const error = this.rejected.get(record);
       // The error may quote the record, and reading traces needs no ACL on its topic.
       span?.end("rejected by the sink");
-      this.skip(incoming, new BadRecord(this.step, error));
+      this.reject(incoming, error);
     }
     this.onPut(incoming, isAccepted);
+  }
+
+  /** Treats a record as one that the sink has rejected. */
+  reject(incoming: IncomingRecord, cause: unknown): void {
+    this.skip(incoming, new BadRecord(this.step, cause));
   }
 
   private skip(incoming: IncomingRecord, error: BadRecord): void {

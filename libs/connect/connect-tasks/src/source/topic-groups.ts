@@ -34,7 +34,7 @@ export function readTopicGroups(names: readonly string[], properties: Properties
   for (const key of keys.filter((each) => !all.some((name) => each.startsWith(`${PREFIX}${name}.`)))) {
     const cause =
       key === `${PREFIX}enable` ? "it is not a key of connectors" : `${PREFIX}groups does not list its group`;
-    findings.warnings.push({ key, message: `${key} has no effect, because ${cause}.` });
+    findings.unused.push({ key, message: `${key} has no effect, because ${cause}.` });
   }
   if (!keys.some((key) => all.some((name) => key.startsWith(`${PREFIX}${name}.`)))) return [];
 

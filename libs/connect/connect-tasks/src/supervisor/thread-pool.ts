@@ -6,6 +6,7 @@ const JOBS_MAX = 4;
 const IDLE_MS = 5_000;
 /** What a job may take beyond the time limit that it applies itself: the start of its thread, and requests to Kafka. */
 const GRACE_MS = 45_000;
+const READING_JOBS: ReadonlySet<JobName> = new Set(["dryRun", "unmatchedRules", "replay"]);
 export const REPLAY_MS = 3_600_000;
 
 /**
@@ -63,7 +64,7 @@ export class ThreadPool {
     const outcome = await thread.run(job, listener);
     clearTimeout(timer);
     // Plug-in code may still be running after a timeout, and after it has been stopped in the middle of its data.
-    const isReusable = job.name !== "dryRun" && job.name !== "replay" && performance.now() - startMs < ownLimitMs;
+    const isReusable = !READING_JOBS.has(job.name) && performance.now() - startMs < ownLimitMs;
     if (isReusable && thread.isAlive) this.idle.set(thread, setTimeout(() => this.retire(thread), IDLE_MS).unref());
     else this.retire(thread);
     return outcome;

@@ -7,7 +7,7 @@ import { pluginOf } from "../herder/services";
 import { shareCredentials } from "../security/connector-credentials";
 import { resolveConfig } from "../security/resolve-config";
 import { maskConfig, unmaskConfig } from "../security/secrets";
-import { convertConnector, removedKeyProblems } from "../state/convert-connector";
+import { convertConnector, inactiveKeyProblems, removedKeyProblems } from "../state/convert-connector";
 import type { Call } from "./call";
 import { captureProblems, withCaptureFormat } from "./capture-config";
 
@@ -47,7 +47,11 @@ export async function submit({ herder, permissions }: Call, given: Properties): 
       message: `${key} stays ${config[key]}, so that the connector writes the same values. To change that, set the key.`,
     }));
   const { config: resolved, problems } = resolveConfig(config, herder.settings);
-  problems.push(...removedKeyProblems(herder, given), ...captureProblems(herder, config));
+  problems.push(
+    ...removedKeyProblems(herder, given),
+    ...inactiveKeyProblems(herder, given),
+    ...captureProblems(herder, config),
+  );
   // Clients remove the segments `.` and `..` from a URL, so such a connector could not be deleted.
   if (/\p{Cc}|^\.\.?$/u.test(name)) {
     problems.push({ key: "name", message: "The name must not be . or .., and must not contain control characters." });

@@ -1,6 +1,6 @@
 import { connectorRecord } from "./config-records";
 import { ConfigState } from "./config-state";
-import { convertConnector, removedKeyProblems } from "./convert-connector";
+import { convertConnector, inactiveKeyProblems, removedKeyProblems } from "./convert-connector";
 import { StatusState } from "./status-state";
 
 const name = "sink";
@@ -9,17 +9,21 @@ const RAW = { "raw.encodings.enabled": "true" };
 const BOTH = { "coercion.enabled": "true", ...RAW };
 const selecting = (release: string) => ({ ...jdbc, "moldau.compatibility": release });
 
-function workerWith(config: Record<string, string>, origin: { release?: string; version?: string } = {}) {
+function workerWith(
+  config: Record<string, string>,
+  origin: { release?: string; version?: string; runtimeProperties?: Record<string, string> } = {},
+) {
   const store = { config: new ConfigState(), statuses: new StatusState() };
   store.config.apply(connectorRecord(name, config, origin.release), 0);
   const status = { state: "RUNNING", version: origin.version };
   store.statuses.apply({ key: `status-connector-${name}`, value: JSON.stringify(status) });
+  const { runtimeProperties = {} } = origin;
   const providerKeys = new Map([
     ["config.providers", "env"],
     ["config.providers.env.class", "org.apache.kafka.common.config.provider.EnvVarConfigProvider"],
     ["config.providers.env.param.allowlist.pattern", ".*"],
   ]);
-  return { store, settings: { providerKeys, env: { SELECTED: "0.4" }, defaultRegistry: undefined } };
+  return { store, settings: { providerKeys, env: { SELECTED: "0.4" }, defaultRegistry: undefined, runtimeProperties } };
 }
 
 it.each([
@@ -49,7 +53,7 @@ it.each([
   ["io.confluent.connect.s3.S3SinkConnector", RAW],
   ["Hdfs3SinkConnector", RAW],
   [" DirectorySink ", RAW],
-  ["io.confluent.connect.jdbc.JdbcSourceConnector", {}],
+  ["io.confluent.connect.jdbc.JdbcSourceConnector", { "timestamp.granularity": "connect_logical" }],
 ])("adds to the class %s the keys %j", (className, added) => {
   const config = { name, "connector.class": className };
   const stored = { ...config, "moldau.compatibility": "0.4" };
@@ -68,6 +72,33 @@ describe("former defaults", () => {
     // The user's file still lacks the keys.
     expect(convertConnector(next, mysql)).toEqual(converted);
     expect(convertConnector(next, { ...mysql, [KEY]: "false" }).config[KEY]).toBe("false");
+  });
+
+  it.each([
+    [{ "connector.class": "FileStreamSink", "logical.types": "auto" }, { "logical.types": "keep" }],
+    [{ "connector.class": "HttpSink", "logical.types": "convert" }, {}],
+    [{ "connector.class": "S3Sink", "format.class": "JsonFormat" }, { "json.decimal.format": "BASE64" }],
+    [{ "connector.class": "S3Sink", "format.class": "ParquetFormat" }, {}],
+    [
+      { "connector.class": "Custom", "key.converter": "ProtobufConverter", "key.converter.exact.schemas": "true" },
+      { "key.converter.time.digits": "3" },
+    ],
+  ])("of %j are %j", (keys, added) => {
+    const config = { name, ...keys };
+    expect(convertConnector(workerWith(config), config).config).toEqual({ ...config, ...added });
+  });
+
+  it("follow the worker's converter, whose keys a connector could not change", () => {
+    const plain = { name, "connector.class": "Custom" };
+    const config = { ...plain, "key.converter.schemas.enable": "false" };
+    const runtimeProperties = { "value.converter": "ProtobufConverter", "value.converter.time.digits": "9" };
+    const worker = workerWith(config, { release: "0.7", runtimeProperties });
+    const converted = convertConnector(worker, config).config;
+    expect(converted).toEqual({ ...plain, "value.converter.exact.schemas": "false" });
+    expect(convertConnector(worker, converted).config).toEqual(converted);
+    expect(inactiveKeyProblems(worker, converted)).toEqual([]);
+    expect(inactiveKeyProblems(worker, config)[0]!.message).toContain("also set key.converter=JsonConverter.");
+    expect(inactiveKeyProblems(worker, { ...config, "key.converter": "JsonConverter" })).toEqual([]);
   });
 
   it("do not reach a new connector, or its replacement", () => {

@@ -20,6 +20,7 @@ import type { StoredConnector } from "./config-state";
 import type { WorkerStore } from "./worker-store";
 
 const SELECTOR_KEY = "moldau.compatibility";
+const CONVERTER_SECTION = /^((?:key|value|header)\.converter)\./;
 const CURRENT_RELEASE = MOLDAU_VERSION.split(".", 2).join(".");
 /** A record without a release is older still, or Kafka's. */
 const RELEASES_WITH_FORMER_DEFAULTS: ReadonlySet<unknown> = new Set([undefined, "0.3", "0.4", "0.5", "0.6", "0.7"]);
@@ -38,7 +39,7 @@ const KEYS_OF_SINKS = [
 
 interface Worker {
   readonly store: Pick<WorkerStore, "config" | "statuses">;
-  readonly settings: ResolveOptions;
+  readonly settings: ResolveOptions & { readonly runtimeProperties: Properties };
 }
 
 /**
@@ -52,7 +53,7 @@ export function convertConnector(
   const stored = store.config.connectors.get(properties.name ?? "");
   const { [SELECTOR_KEY]: selector = stored?.config[SELECTOR_KEY], ...given } = properties;
   if (stored === undefined) return { config: given, release: CURRENT_RELEASE };
-  const config = RELEASES_WITH_FORMER_DEFAULTS.has(stored.release) ? withFormerDefaults(given) : given;
+  const config = RELEASES_WITH_FORMER_DEFAULTS.has(stored.release) ? withFormerDefaults(given, settings) : given;
 
   let release = stored.release ?? RELEASES_BY_VERSION.get(store.statuses.connectors.get(stored.name)?.version);
   if (selector !== undefined) {
@@ -79,8 +80,35 @@ export function removedKeyProblems({ store }: Worker, given: Properties): Config
   return [{ key: SELECTOR_KEY, message: `${SELECTOR_KEY} no longer exists; see 0.8 in CHANGELOG.md. ${remedy}` }];
 }
 
-function withFormerDefaults(config: Properties): Properties {
-  const lacking = Object.entries(formerDefaultsOf(config)).filter(([key]) => !Object.hasOwn(config, key));
+/** Rejects the keys that a connector of an earlier release would lose in its conversion. */
+export function inactiveKeyProblems({ store, settings }: Worker, given: Properties): ConfigProblem[] {
+  const stored = store.config.connectors.get(given.name ?? "");
+  if (stored === undefined || !RELEASES_WITH_FORMER_DEFAULTS.has(stored.release)) return [];
+  const converted = withFormerDefaults(given, settings);
+  return Object.keys(given).flatMap((key) => {
+    const converter = CONVERTER_SECTION.exec(key)?.[1];
+    if (converter === undefined || key in converted) return [];
+    const className =
+      settings.runtimeProperties[converter] ?? (converter.startsWith("h") ? "SimpleHeaderConverter" : "JsonConverter");
+    const message = `In a connector of an earlier release, ${key} alone has no effect. Remove it, or also set ${converter}=${className}.`;
+    return { key, message };
+  });
+}
+
+/** Earlier releases ignored the keys of a converter that the connector did not name. `logical.types=auto` was a default. */
+function withFormerDefaults(given: Properties, { runtimeProperties }: Worker["settings"]): Properties {
+  const isOfWorker = (key: string): boolean => {
+    const converter = /^(?:key|value|header)\.converter/.exec(key)?.[0];
+    return converter !== undefined && !given[converter]?.trim();
+  };
+  const inherited = Object.fromEntries(Object.entries(runtimeProperties).filter(([key]) => isOfWorker(key)));
+  const former = formerDefaultsOf({ ...given, ...inherited });
+  const isVoid = ([key, value]: [string, string]): boolean =>
+    key === "logical.types"
+      ? value.trim().toLowerCase() === "auto"
+      : CONVERTER_SECTION.test(key) && isOfWorker(key) && !(key in former);
+  const config = Object.fromEntries(Object.entries(given).filter((entry) => !isVoid(entry)));
+  const lacking = Object.entries(former).filter(([key]) => !Object.hasOwn(config, key) && !(key in inherited));
   return { ...config, ...Object.fromEntries(lacking) };
 }
 

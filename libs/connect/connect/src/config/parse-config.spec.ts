@@ -17,11 +17,12 @@ it("parses values, aliases and defaults", () => {
     config: { host: "db", port: 80, mode: "SAFE", tags: ["a", "b"] },
     errors: [],
     warnings: [],
+    unused: [],
   });
 });
 
 it("reports every problem, and no password", () => {
-  const { errors, warnings } = parseConfig(plugin, {
+  const { errors, warnings, unused } = parseConfig(plugin, {
     port: "70000",
     secret: "hunter2",
     rounding: "up",
@@ -30,15 +31,13 @@ it("reports every problem, and no password", () => {
   });
   expect(errors.map(({ key }) => key)).toEqual(["host", "port", "secret", "rounding"]);
   expect(JSON.stringify(errors)).not.toContain("hunter2");
-  expect(warnings.map(({ message }) => message)).toEqual([
-    "pool.size has no effect in Moldau.",
-    "mdoe is unknown and has no effect. Did you mean mode?",
-  ]);
+  expect(warnings.map(({ message }) => message)).toEqual(["pool.size has no effect in Moldau."]);
+  expect(unused.map(({ message }) => message)).toEqual(["mdoe is unknown and has no effect. Did you mean mode?"]);
 });
 
 it("reports an alias that contradicts its key", () => {
   expect(parseConfig(plugin, { host: "a", server: "b" })).toMatchObject({
     config: { host: "a" },
-    warnings: [{ message: "server has no effect, because host is set." }],
+    unused: [{ message: "server has no effect, because host is set." }],
   });
 });

@@ -6,8 +6,10 @@ export interface ParsedConfig<D extends ConfigDefinition> {
   /** Complete only if there are no errors. */
   readonly config: ConfigOf<D>;
   readonly errors: readonly ConfigProblem[];
-  /** One for each key that has no effect. */
+  /** One for each of the plug-in's `ignoredKeys` that is set. */
   readonly warnings: readonly ConfigProblem[];
+  /** One for each key that is unknown, or that contradicts another of its names. */
+  readonly unused: readonly ConfigProblem[];
 }
 
 /**
@@ -22,6 +24,7 @@ export function parseConfig<D extends ConfigDefinition>(
   const config: Record<string, unknown> = {};
   const errors: ConfigProblem[] = [];
   const warnings: ConfigProblem[] = [];
+  const unused: ConfigProblem[] = [];
   const known = new Set<string>();
 
   for (const [name, definition] of Object.entries<KeyDefinition>(plugin.config ?? {})) {
@@ -29,7 +32,7 @@ export function parseConfig<D extends ConfigDefinition>(
     for (const each of names) known.add(each);
     const [given, ...others] = names.filter((each) => Object.hasOwn(properties, each));
     for (const key of others.filter((each) => properties[each] !== properties[given!])) {
-      warnings.push({ key, message: `${key} has no effect, because ${given} is set.` });
+      unused.push({ key, message: `${key} has no effect, because ${given} is set.` });
     }
     try {
       config[name] = parseKey(name, definition, given === undefined ? undefined : properties[given]);
@@ -50,13 +53,13 @@ export function parseConfig<D extends ConfigDefinition>(
       warnings.push({ key, message: `${key} has no effect in Moldau.` });
     } else {
       const nearest = nearestName(key, known);
-      warnings.push({
+      unused.push({
         key,
         message: `${key} is unknown and has no effect.${nearest ? ` Did you mean ${nearest}?` : ""}`,
       });
     }
   }
-  return { config: config as ConfigOf<D>, errors, warnings };
+  return { config: config as ConfigOf<D>, errors, warnings, unused };
 }
 
 /** @throws ConfigError with all problems */

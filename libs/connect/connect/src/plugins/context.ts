@@ -64,8 +64,6 @@ export interface PluginDescription<D extends ConfigDefinition> extends Configura
 }
 
 export interface ConnectorDescription<D extends ConfigDefinition> extends PluginDescription<D> {
-  /** Null is data for this connector, so converters and transforms replace it with a default only if they are configured to. */
-  readonly keepsNulls?: boolean;
   /**
    * Checks the keys against each other, and tests the connection. It runs during validation, and changes nothing.
    * @throws ConfigError

@@ -67,6 +67,12 @@ export interface SinkContext<C> extends TaskContext<C> {
   readonly isReplay?: boolean;
 }
 
+/** What a record replaces in the target: the row with this key, or without a key all rows of the table. */
+export interface TargetRow {
+  readonly table: string;
+  readonly key?: string | undefined;
+}
+
 /** The worker calls one method at a time. */
 export interface SinkTask {
   /**
@@ -89,6 +95,11 @@ export interface SinkTask {
   assigned?(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[] | void> | void;
   /** The task discards what it has buffered for these partitions. */
   revoked?(partitions: readonly TopicPartition[]): Promise<void> | void;
+  /**
+   * This method is for a task whose writes can replace earlier ones. A replay skips a dead letter if a later record has the
+   * same row. It returns undefined for a record that replaces nothing.
+   */
+  rowOf?(record: SinkRecord): TargetRow | undefined;
   close?(): Promise<void> | void;
   /** The most records in one batch. */
   readonly batchSizeMax?: number;
@@ -114,6 +125,11 @@ export interface SinkConnector<D extends ConfigDefinition = ConfigDefinition> ex
    * such as "table". With `when`, this applies only if those keys have those values.
    */
   readonly storesOffsets?: { readonly target: string; readonly when?: Readonly<Record<string, string>> };
+  /**
+   * This method is for a sink whose keys can hide fields. If they do, it returns a check that validation applies to sample
+   * records, and that throws a `ConfigError` if a rule does not match.
+   */
+  ruleCheck?(context: Context<ConfigOf<D>>): ((record: SinkRecord) => void) | undefined;
   /** Starts a task. A sink without `tasks` has `tasks.max` of them. */
   start(context: SinkContext<ConfigOf<D>>): Promise<SinkTask> | SinkTask;
   /** A sink that fetches its own input has this method. The worker calls it instead of `start`, and the connector has no topics or transforms. */

@@ -10,6 +10,8 @@ export type ApplyTransform = (record: ConnectRecord) => ConnectRecord | null;
 
 export interface Transform<D extends ConfigDefinition = ConfigDefinition> extends PluginDescription<D> {
   readonly kind: "transformation";
+  /** Validation applies such a transform to sample records, and reports the `ConfigError` of a rule that does not match them. */
+  readonly hidesData?: boolean | undefined;
   /** @throws ConfigError */
   create(config: ConfigOf<D>, properties: Properties, log: Log): ApplyTransform;
 }

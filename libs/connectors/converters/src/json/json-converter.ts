@@ -16,7 +16,7 @@ export const jsonKeys = {
   },
   "replace.null.with.default": {
     type: "boolean",
-    default: true,
+    default: false,
     documentation: "Whether null in an optional field that has a default becomes that default.",
   },
 } as const;

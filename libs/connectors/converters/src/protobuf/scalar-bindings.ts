@@ -46,7 +46,8 @@ export function scalarBindingOf(field: DescField): ScalarBinding | undefined {
  */
 export function timeReaderOf(field: DescField, options: ProtobufOptions): Omit<ScalarBinding, "write"> | undefined {
   const kind = TIME_KINDS.get(field.message?.typeName);
-  if (kind === undefined) return undefined;
+  // A field that names its Connect type was written from milliseconds.
+  if (kind === undefined || fieldParametersOf(field).has("connect.name")) return undefined;
   const { timeDigits: digits = 3 } = options;
   const inMillis = scalarBindingOf(field)!;
   const nanosField = field.message!.fields.at(-1)!;
@@ -56,6 +57,8 @@ export function timeReaderOf(field: DescField, options: ProtobufOptions): Omit<S
     read(datum: ReflectMessage) {
       const ms = inMillis.read(datum as never) as number;
       const restNanos = Number(datum.get(nanosField)) % 1e6;
+      if (digits === 6 && restNanos % 1000 !== 0)
+        throw new check.Mismatch("has nanoseconds. To keep them, set the converter's time.digits=9");
       if (digits > 3)
         return inField(field.name, () => int64(exactUnits(BigInt(ms) * 1_000_000n + BigInt(restNanos), digits)));
       if (restNanos !== 0) options.onDroppedDigits?.(field.name);

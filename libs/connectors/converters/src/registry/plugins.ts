@@ -1,7 +1,5 @@
 // The converters that use a schema registry, under Confluent's class names. Their code is loaded on first use.
-import { reportIncident } from "@moldau/connect";
 import type { TimeDigits } from "@moldau/rows";
-import { incident } from "@moldau/problems";
 import { type ConverterContext, type ConverterPlugin, defineConverter } from "../converter";
 import { jsonKeys } from "../json/json-converter";
 import type { Format } from "./format";
@@ -17,7 +15,7 @@ const sharedKeys = {
   },
   "ignore.default.for.nullables": {
     type: "boolean",
-    default: false,
+    default: true,
     documentation: "Whether null in an optional field that has a default stays null.",
   },
 } as const;
@@ -87,15 +85,15 @@ const protobufConverter = defineConverter({
     },
     "exact.schemas": {
       type: "boolean",
-      default: false,
       documentation:
-        "Whether a schema also holds the names of types, defaults, null arrays and null elements. Confluent's converter has no such key.",
+        "Whether a schema also holds the names of types, defaults, null arrays and null elements. The default is true, unless `optional.for.nullables=false` or `wrapper.for.nullables=true` selects a form of Confluent's converter.",
     },
     "time.digits": {
       type: "string",
       values: ["3", "6", "9"],
+      default: "6",
       documentation:
-        "The digits after the second that are read from a `Timestamp` or `TimeOfDay`. Without it, three are read, and dropping others is an incident.",
+        "The digits after the second that are read from a `Timestamp` or `TimeOfDay`. With 6, a finer time is a bad record. With 3, it is cut, with a warning.",
     },
     "flatten.unions": {
       type: "boolean",
@@ -114,17 +112,20 @@ const protobufConverter = defineConverter({
   },
   async create(config, context) {
     const { protobufFormat } = await import("../protobuf/protobuf-format.js");
-    const optional = config["optional.for.nullables"] || config["exact.schemas"] ? "optional" : "plain";
-    let reportsDroppedDigits = config["time.digits"] === undefined;
+    const isExact = config["exact.schemas"] ?? (config["optional.for.nullables"] && !config["wrapper.for.nullables"]);
+    const optional = config["optional.for.nullables"] || isExact ? "optional" : "plain";
+    let hasWarned = false;
     const format = protobufFormat({
-      timeDigits: Number(config["time.digits"] ?? 3) as TimeDigits,
+      timeDigits: Number(config["time.digits"]) as TimeDigits,
       onDroppedDigits(fieldName) {
-        if (!reportsDroppedDigits || !context.log) return;
-        reportsDroppedDigits = false;
-        reportIncident(context.log, incident("protobuf-times", { field: fieldName, part: context.part }));
+        if (hasWarned) return;
+        hasWarned = true;
+        context.log?.warn(
+          `The times of the field ${fieldName} are cut to milliseconds. To keep their digits, set ${context.part}.converter.time.digits=9.`,
+        );
       },
       nullables: config["wrapper.for.nullables"] ? "wrapper" : optional,
-      isExact: config["exact.schemas"],
+      isExact,
       flattensUnions: config["flatten.unions"],
       scrubsNames: config["scrub.invalid.names"],
       replacesNull: !config["ignore.default.for.nullables"],

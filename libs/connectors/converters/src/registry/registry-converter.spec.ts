@@ -73,12 +73,12 @@ test("Protobuf's fine times are kept, rejected or reported", async () => {
   const read = async (properties: Properties) =>
     (await (await open("Protobuf", properties, { log })).deserialize("t", bytes)).value;
   expect(await read({ "time.digits": "9" })).toEqual({ at: 1_000_000_002 });
-  await expect(read({ "time.digits": "6" })).rejects.toThrow("The field at cannot be stored");
-  expect([await read({ "time.digits": "3" }), await read({})]).toEqual([{ at: 1000 }, { at: 1000 }]);
+  await expect(read({})).rejects.toThrow("set the converter's time.digits=9");
+  expect(await read({ "time.digits": "3" })).toEqual({ at: 1000 });
   expect(log.warn.mock.calls).toEqual([[expect.stringContaining("time.digits")]]);
 });
 
-test("exact.schemas keeps names, defaults and nulls in Protobuf", async () => {
+test("by default, Protobuf keeps names, defaults and nulls", async () => {
   const optional = true;
   const day = Schemas.int32({ optional, name: "io.debezium.time.Date" });
   const schema = Schemas.struct({
@@ -87,7 +87,7 @@ test("exact.schemas keeps names, defaults and nulls in Protobuf", async () => {
     days: Schemas.array(day, { optional, defaultValue: [1] }),
     rows: Schemas.array(Schemas.array(Schemas.int8({ optional }), { optional }), { optional }),
   });
-  const converter = await open("Protobuf", { "exact.schemas": "true", "ignore.default.for.nullables": "true" });
+  const converter = await open("Protobuf", {});
   for (const value of [
     { bits: Buffer.of(1, 2), text: "", days: [0, null], rows: [[1, null], [], null] },
     { bits: null, text: null, days: null, rows: [] },

@@ -118,6 +118,7 @@ export function columnOfField({ name, columnType, flags, characterSet, decimals,
   const kinds = FIELD_KINDS[columnType!] ?? [characterSet === BINARY_CHARSET ? "bytes" : "string"];
   const kind = kinds.at(isUnsigned ? -1 : 0)!;
   const column = { name, kind, isNullable: (Number(flags) & NOT_NULL) === 0 };
+  if (kind === "time" || kind === "timestamp" || kind === "instant") return { ...column, digits: decimals };
   if (kind !== "decimal") return kind.startsWith("int") ? { ...column, scale: 0 } : column;
   // The length includes the point and the sign.
   return { ...column, scale: decimals, precision: columnLength! - (decimals > 0 ? 1 : 0) - (isUnsigned ? 0 : 1) };

@@ -72,13 +72,6 @@ const COORDINATES = [
   { name: "__connect_offset", schema: Schemas.int64() },
 ];
 
-/** A record that changes nothing. */
-export interface Skip {
-  readonly kind: "skip";
-  /** The disabled setting that causes the skip. It is set only if the skip makes the table differ from its source. */
-  readonly because?: "delete.enabled" | "truncate.enabled";
-}
-
 export const partitionOf = ({ topic, partition }: TopicPartition): string => `${partition} ${topic}`;
 export const rowIdOf = ({ table, keys }: Change): string => formatJson([table, ...keys.map(({ value }) => value)]);
 
@@ -118,33 +111,38 @@ export function exampleOfDelete(change: Change): Change {
 }
 
 /**
- * Returns the change that the record asks for, or a `Skip` if it changes no table.
+ * Returns the change that the record asks for, or undefined if it changes no table.
  * @throws DataError
  */
 export function changeOf(
   record: SinkRecord,
   settings: SinkSettings,
   placeholder: Pick<Placeholder, "matches">,
-): Change | Skip {
+): Change | undefined {
   const event = isChangeEvent(record) ? (record.value as Struct) : undefined;
   // A logical decoding message belongs to no table.
-  if (event?.op === "m") return { kind: "skip" };
+  if (event?.op === "m") return undefined;
   if (event?.op === "t") {
-    if (!settings["truncate.enabled"]) return { kind: "skip", because: "truncate.enabled" };
+    if (settings["truncate.enabled"] === false) return undefined;
+    if (!settings["truncate.enabled"])
+      throw new DataError(
+        "The record is a truncation. Set truncate.enabled=true to delete all rows, or truncate.enabled=false to keep them.",
+      );
     return { kind: "truncate", keys: [], others: [], ...originOf(record, event, settings) };
   }
   if (record.value === null || event?.op === "d") {
     if (!settings["delete.enabled"]) {
-      if (settings.isDebezium) return { kind: "skip", because: "delete.enabled" };
+      if (settings.isDebezium && settings["delete.enabled"] === false) return undefined;
+      const keeping = settings.isDebezium ? "set delete.enabled=false" : "drop such records with the Filter transform";
       throw new DataError(
-        "The record is a delete. Set delete.enabled, or drop such records with the Filter transform.",
+        `The record is a delete. Set delete.enabled=true and pk.mode=record_key. To keep the row, ${keeping}.`,
       );
     }
     // Only a capture's tombstone names its source table. Otherwise, the delete event before it does.
     const source =
       event || !settings["table.name.format"].includes("${source.") ? undefined : (tombstoneOrigin(record) ?? null);
     // Null means that the table's name needs a source, and the tombstone has none.
-    if (source === null) return { kind: "skip" };
+    if (source === null) return undefined;
     const header = record.headers?.find(({ key }) => key === "__debezium.newkey");
     const newKey = header && (fieldsOf(header.value, record.keySchema) ?? []);
     return {
@@ -162,6 +160,7 @@ export function changeOf(
   if (!fields) throw new DataError("The value has no fields. Check value.converter, or use the HoistField transform.");
   const keys = keysOf(record, fields, settings);
   const selectsAll = settings["fields.whitelist"].length + settings["field.exclude.list"].length === 0;
+  if (!selectsAll) requireExcluded(record.topic, { fields, keys }, settings);
   const selected = fields.filter(
     ({ name }) => !hasField(keys, name) && (selectsAll || isSelected(name, record.topic, settings)),
   );
@@ -271,6 +270,24 @@ function keysOf(
     const exact = valueFields.find((each) => each.name === name && each.schema?.parameters?.[KEEPS_SCALE]);
     return exact?.value ? { ...field, exact: exact.value } : field;
   });
+}
+
+/** An exclusion that matches nothing would let a misspelled or renamed field through. */
+function requireExcluded(
+  topic: string,
+  { fields, keys }: Record<"fields" | "keys", readonly FieldValue[]>,
+  settings: SinkSettings,
+): void {
+  const key = "field.exclude.list";
+  for (const entry of settings[key]) {
+    if (entry.includes(":") && !entry.startsWith(`${topic}:`)) continue;
+    const name = entry.slice(entry.indexOf(":") + 1);
+    if (hasField(keys, name))
+      throw new ConfigError(`${key} cannot hide ${name}, which is in the primary key. Change pk.fields.`, { key });
+    if (hasField(fields, name)) continue;
+    const remedy = "Correct or remove the entry. If only some topics have the field, name them as TOPIC:FIELD.";
+    throw new ConfigError(`${key} has ${name}, but a row of ${topic} has no such field. ${remedy}`, { key });
+  }
 }
 
 function isSelected(name: string, topic: string, settings: SinkSettings): boolean {

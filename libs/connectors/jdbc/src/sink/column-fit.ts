@@ -6,12 +6,11 @@ import { SCALE_MAX } from "../database/mysql-types";
 
 /**
  * How a column would change a value:
- * - `rounds`: only the last digits of a float or of a second.
- * - `must-round`: only digits that no type of the database holds, such as nanoseconds.
+ * - `rounds`: only the last digits of a float or of a second, or digits that no type of the database holds.
  * - `cuts`: the fraction of an exact number. No setting accepts that.
  * - `converts`: in any other way. The database may also reject the value.
  */
-export type Effect = "rounds" | "must-round" | "cuts" | "converts";
+export type Effect = "rounds" | "cuts" | "converts";
 
 /** The error for a value that its column would change. */
 export class Misfit extends DataError {
@@ -29,8 +28,8 @@ export class Misfit extends DataError {
 export function acceptanceOf({ effect }: Misfit): string {
   if (effect === "cuts") return "";
   return effect === "converts"
-    ? " To leave the value to the database, set coercion.enabled."
-    : " To accept the rounding, set rounding.enabled.";
+    ? " To leave the value to the database, set coercion.enabled=true."
+    : " To accept the rounding, set rounding.enabled=true.";
 }
 
 export interface Origin {
@@ -90,7 +89,7 @@ function numberMisfit(cell: string, origin: Origin, column: ColumnType, scaleMax
     // the number either.
     const isTooFine =
       scaleMax !== undefined && scale >= SCALE_MAX && number.withScale(scaleMax, "down").compare(number) !== 0;
-    if (isTooFine && (origin.isDecimal || origin.isText)) return new Misfit(problem, undefined, "must-round");
+    if (isTooFine && (origin.isDecimal || origin.isText)) return new Misfit(problem, undefined, "rounds");
     const otherLoss = origin.isText ? "converts" : "cuts";
     return new Misfit(
       problem,
@@ -154,6 +153,6 @@ function timeMisfit(cell: string, { type }: Origin, { kind, digits = 6 }: Column
   return new Misfit(
     `The time has more than the column's ${digits} digits after the second.`,
     fraction.length <= 6 ? { kind } : undefined,
-    digits >= 6 ? "must-round" : "rounds",
+    "rounds",
   );
 }

@@ -36,14 +36,14 @@ export const sinkKeys = {
   },
   "delete.enabled": {
     type: "boolean",
-    default: false,
-    documentation: "A tombstone or a delete event deletes the row. It needs `pk.mode=record_key`.",
+    documentation:
+      "A tombstone or a delete event deletes the row. It needs `pk.mode=record_key`. Without this key, it is a bad record. With `false`, Debezium's class skips it.",
   },
   "truncate.enabled": {
     type: "boolean",
-    default: false,
     importance: "low",
-    documentation: "A truncate event deletes all rows.",
+    documentation:
+      "A truncate event deletes all rows, or with `false` is skipped. Without this key, it is a bad record.",
   },
   "auto.create": { type: "boolean", default: false, importance: "high", documentation: "Creates missing tables." },
   "auto.evolve": {
@@ -128,7 +128,12 @@ export const sinkKeys = {
     aliases: ["field.include.list"],
     documentation: "The fields of the value to write, each as `FIELD` or `TOPIC:FIELD`. The default is all.",
   },
-  "field.exclude.list": { type: "list", default: [], importance: "low", documentation: "The fields not to write." },
+  "field.exclude.list": {
+    type: "list",
+    default: [],
+    importance: "low",
+    documentation: "The fields not to write, in the same form. A row that lacks one fails the task.",
+  },
   ...placeholderKey,
   "quote.sql.identifiers": {
     type: "string",
@@ -147,6 +152,6 @@ export const sinkKeys = {
 } as const;
 
 export interface SinkSettings extends ConfigOf<typeof sinkKeys> {
-  /** Debezium's sink writes the topic `a.b.c` to the table `a_b_c`, and skips deletes unless they are enabled. */
+  /** Debezium's sink writes the topic `a.b.c` to the table `a_b_c`, and skips deletes with `delete.enabled=false`. */
   readonly isDebezium: boolean;
 }

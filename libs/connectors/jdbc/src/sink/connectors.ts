@@ -1,8 +1,16 @@
-import { ConfigError, type ConfigOf, type Context, defineSink, type TopicPartition } from "@moldau/connect";
+import {
+  ConfigError,
+  type ConfigOf,
+  type Context,
+  defineSink,
+  type SinkRecord,
+  type TopicPartition,
+} from "@moldau/connect";
 import { COPIES_TABLE } from "@moldau/connectors-kit";
 import { type ConnectionContext, ignoredConnectionKeys, withDatabase } from "../database/connect";
 import { openCopy } from "../verify/copy-reader";
 import { openRepair } from "../verify/copy-repair";
+import { changeOf } from "./changes";
 import { sinkKeys, type SinkSettings } from "./config";
 import { rewindProgress } from "./constraints/progress-table";
 import { disownTables } from "./copied-tables";
@@ -19,7 +27,6 @@ export const jdbcSink = defineSink({
   documentation: "Writes records to tables of PostgreSQL, MySQL or MariaDB.",
   config: sinkKeys,
   storesOffsets,
-  keepsNulls: true,
   ignoredKeys: [...ignoredKeys, "mssql.use.merge.holdlock"],
   unsupportedKeys: {
     "timestamp.fields.list": [],
@@ -30,6 +37,7 @@ export const jdbcSink = defineSink({
     "sql.quote.identifiers": ["true"],
   },
   validate: (context) => validate(context, settingsOf(context)),
+  ruleCheck: (context) => exclusionCheck(settingsOf(context)),
   start: (context) => new JdbcSinkTask(context, settingsOf(context)),
   alterOffsets: (context, partitions) => alterOffsets(context, partitions),
   openCopy: (context, ...table) => openCopy(context, settingsOf(context), ...table),
@@ -51,10 +59,10 @@ export const debeziumSink = defineSink({
   documentation: "Writes change events to tables of PostgreSQL, MySQL or MariaDB.",
   config: debeziumKeys,
   storesOffsets,
-  keepsNulls: true,
   ignoredKeys: [...ignoredKeys, "hibernate.*", "flush.max.retries", "flush.retry.delay.ms", "use.reduction.buffer"],
   unsupportedKeys: { "collection.naming.strategy": [], "table.naming.strategy": [], "column.naming.strategy": [] },
   validate: (context) => validate(context, debeziumSettings(context)),
+  ruleCheck: (context) => exclusionCheck(debeziumSettings(context)),
   start: (context) => new JdbcSinkTask(context, debeziumSettings(context)),
   alterOffsets: (context, partitions) => alterOffsets(context, partitions),
   openCopy: (context, ...table) => openCopy(context, debeziumSettings(context), ...table),
@@ -87,6 +95,20 @@ function debeziumSettings(context: Context<ConfigOf<typeof debeziumKeys>>): Sink
   return { ...settingsOf(context), "quote.sql.identifiers": quoting, isDebezium: true };
 }
 
+function exclusionCheck(settings: SinkSettings): ((record: SinkRecord) => void) | undefined {
+  if (settings["field.exclude.list"].length === 0) return undefined;
+  return (record) => void changeOf(record, settings, { matches: () => false });
+}
+
+/** Transforms can rename topics, so with them any name may be right. */
+function checkExcludedTopics({ properties }: ConnectionContext, settings: SinkSettings): void {
+  const key = "field.exclude.list";
+  if (properties.transforms?.trim() || !properties.topics?.trim()) return;
+  const topics = properties.topics.split(",").map((topic) => topic.trim());
+  const stray = settings[key].find((entry) => entry.includes(":") && !topics.includes(entry.split(":")[0]!));
+  if (stray) throw new ConfigError(`${key} has ${stray}, whose topic is not in topics. Correct it.`, { key });
+}
+
 async function validate(context: ConnectionContext, settings: SinkSettings): Promise<void> {
   const { "pk.mode": keyMode, "pk.fields": keyFields, "insert.mode": insertMode } = settings;
   if (insertMode !== "insert" && keyMode === "none") {
@@ -107,6 +129,7 @@ async function validate(context: ConnectionContext, settings: SinkSettings): Pro
       key: "source.connector",
     });
   }
+  checkExcludedTopics(context, settings);
   const key = "constraint.handling.mode";
   if (settings[key] === "source" && insertMode !== "upsert")
     throw new ConfigError(`${key}=source needs insert.mode=upsert.`, { key });

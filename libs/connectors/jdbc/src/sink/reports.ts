@@ -5,7 +5,7 @@
  */
 import { type Incident, type Log, reportIncident, type TaskContext } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
-import { type Change, isFromMysql, type Skip } from "./changes";
+import { type Change, isFromMysql } from "./changes";
 import type { WaitingRows } from "./constraints/waiting-rows";
 import type { Overlap } from "./overlaps";
 import type { TargetTable } from "./target-table";
@@ -34,20 +34,10 @@ export class Reports {
 
   constructor(private readonly context: TaskContext<unknown>) {}
 
-  /** Opens an incident for a skipped record, unless the user has explicitly chosen the setting that skips it. */
-  skipped({ because: key }: Skip, topic: string): void {
-    if (key === undefined || this.context.properties[key] !== undefined) return;
-    this.open(incident(key === "delete.enabled" ? "skipped-deletes" : "skipped-truncations", { subject: topic }));
-  }
-
   readonly unmatched = (problem: "no row" | "incomplete row" | undefined, table: string): void => {
     if (problem === "no row") this.open(incident("skipped-updates", { subject: table }));
     else if (problem === "incomplete row") this.open(incident("incomplete-rows", { subject: table }));
   };
-
-  rounded(column: string, { message }: Error): void {
-    this.open(incident("rounded-values", { subject: column, error: message }));
-  }
 
   overlap({ table, partition }: Overlap): void {
     this.open(incident("attached-partition", { subject: partition, table }));

@@ -15,12 +15,13 @@ import {
   type SinkContext,
   type SinkRecord,
   type SinkTask,
+  type TargetRow,
   type TopicPartition,
 } from "@moldau/connect";
 import { changeEventOf, Placeholder, tombstoneOrigin } from "@moldau/connectors-kit";
 import type { ConnectionContext } from "../database/connect";
 import { ConstraintError, TableLimitError } from "../database/database";
-import { type Change, changeOf, isFromMysql, partitionOf, sourceTableOf } from "./changes";
+import { type Change, changeOf, isFromMysql, partitionOf, rowIdOf, sourceTableOf } from "./changes";
 import type { SinkSettings } from "./config";
 import { ForeignKeys } from "./constraints/foreign-keys";
 import { type NewChanges, ProgressTable } from "./constraints/progress-table";
@@ -134,6 +135,17 @@ export class JdbcSinkTask implements SinkTask {
     return oldest && rejection(oldest.cause);
   }
 
+  rowOf(record: SinkRecord): TargetRow | undefined {
+    const { "insert.mode": insertMode, "pk.mode": keyMode, "delete.enabled": deletes } = this.settings;
+    const change = changeOf(record, this.settings, this.placeholder);
+    if (change === undefined) return undefined;
+    if (change.kind === "truncate") return { table: change.table };
+    const isAppended = keyMode === "none" || keyMode === "kafka" || (insertMode === "insert" && !deletes);
+    if (!isAppended) return { table: change.table, key: rowIdOf(change) };
+    // Only a truncation replaces an appended row.
+    return this.settings["truncate.enabled"] ? { table: change.table, key: String(record.offset) } : undefined;
+  }
+
   close(): void {
     this.target?.database.close();
     this.target = this.progress = undefined;
@@ -145,8 +157,7 @@ export class JdbcSinkTask implements SinkTask {
     for (const record of records) {
       if (this.isRedundantTombstone(record)) continue;
       const change = changeOf(record, settings, this.placeholder);
-      if (change.kind === "skip") this.reports.skipped(change, record.originalTopic);
-      else changes.push(change);
+      if (change) changes.push(change);
     }
     this.isCopy ||= settings["constraint.handling.mode"] === "auto" && this.upsertsEvents(changes);
     return changes;
@@ -343,7 +354,7 @@ export class JdbcSinkTask implements SinkTask {
       unchecked,
       cascades,
       waiting,
-      onUnmatched: reports.unmatched,
+      onUnmatched: this.onUnmatched,
       onFailure: (changes) => (this.failed = changes),
     }).run(changes, sqlOf?.(cascades));
     onCommitted?.();
@@ -387,12 +398,15 @@ export class JdbcSinkTask implements SinkTask {
     }
     if (this.settings["source.types.enabled"] && (await this.followSourceTypes(target, error))) return true;
     if (!(error instanceof ColumnError)) return false;
-    const { table, column, misfit } = error;
-    if (await table.widen(column, misfit)) return true;
-    if (misfit.effect !== "rounds" || !(await table.acceptRounding(column))) return false;
-    this.reports.rounded(`${table.name.name}.${column.name}`, misfit);
-    return true;
+    return error.table.widen(error.column, error.misfit);
   }
+
+  /** If the sink deletes rows, an update that is repeated after a failure can lack its row, and must not stop the task. */
+  private readonly onUnmatched: TransactionOptions["onUnmatched"] = (problem, table) => {
+    if (problem === "no row" && !this.settings["delete.enabled"] && !this.settings["truncate.enabled"])
+      throw new DataError(`The update matches no row of ${table}. Set insert.mode=upsert to add the row.`);
+    this.reports.unmatched(problem, table);
+  };
 
   private async followSourceTypes(target: Target, error: unknown): Promise<boolean> {
     const { failed } = this;

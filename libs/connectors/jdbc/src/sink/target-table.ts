@@ -54,8 +54,6 @@ export class TargetTable {
   private readonly sourceTypes: SourceTypes | undefined;
   /** The SQL for the source's types of the columns that `adapt` is adding, by field. */
   private readonly newTypes = new Map<string, string | undefined>();
-  /** The names of the columns for which `acceptRounding` has allowed rounding. */
-  private readonly rounding = new Set<string>();
   /** The generated fields for which the table cannot get a column. */
   private readonly omitted = new Set<string>();
   private quotedName: string | undefined;
@@ -283,15 +281,6 @@ export class TargetTable {
     }
   }
 
-  /**
-   * Lets the column round values if the table has rows, and returns whether it may. Such a table keeps its types, so that a
-   * running sink does not stop at digits that it has always lost.
-   */
-  async acceptRounding({ name }: Column): Promise<boolean> {
-    if ((await this.database.execute(`SELECT 1 FROM ${this.quoted} LIMIT 1`)) > 0) this.rounding.add(name);
-    return this.rounding.has(name);
-  }
-
   /** Allows NULL in a column that the source has dropped, or no longer requires. Returns whether the table has changed. */
   async allowNull(name: string, changes: readonly Change[]): Promise<boolean> {
     const column = this.columnOf(name);
@@ -304,10 +293,7 @@ export class TargetTable {
     return true;
   }
 
-  /**
-   * Whether the value is written although the column changes it. A loss that is unavoidable, or that a setting selects, causes
-   * only a warning.
-   */
+  /** Whether a setting lets the value be written although the column changes it. */
   private accepts(column: string, { effect, message }: Misfit): boolean {
     const { settings } = this;
     const warn = (reason: string): true => {
@@ -317,10 +303,8 @@ export class TargetTable {
       return true;
     };
     if (effect === "cuts") return false;
-    if (effect === "must-round") return warn("it has no type with enough digits");
-    if (effect === "rounds" && settings["rounding.enabled"]) return warn("rounding.enabled is set");
-    if (settings["coercion.enabled"]) return warn("coercion.enabled is set");
-    return effect === "rounds" && this.rounding.has(column);
+    if (effect !== "converts" && settings["rounding.enabled"]) return warn("rounding.enabled is set");
+    return settings["coercion.enabled"] && warn("coercion.enabled is set");
   }
 
   private async sourceTypeOf(field: FieldValue, change: Change): Promise<string | undefined> {

@@ -74,7 +74,7 @@ export const sourceKeys = {
     default: 0,
     min: 0,
     documentation:
-      "How old a row must be. Set it above the duration of the longest transaction, or that transaction's rows can be missed.",
+      "How old a row must be. If it is set, the task no longer waits for transactions that have not written anything.",
   },
   "validate.non.null": {
     type: "boolean",
@@ -92,11 +92,11 @@ export const sourceKeys = {
   },
   "timestamp.granularity": {
     type: "string",
-    values: ["connect_logical", "nanos_long", "nanos_string"],
-    default: "connect_logical",
+    values: ["adaptive", "connect_logical", "nanos_long", "nanos_string"],
+    default: "adaptive",
     importance: "low",
     documentation:
-      "Connect's Timestamp has milliseconds. The other values keep all digits, as nanoseconds since the epoch.",
+      "`adaptive` gives microseconds for the times and timestamps of columns that can have them. `connect_logical` cuts them to milliseconds. The other values give timestamps as nanoseconds since the epoch.",
   },
   "poll.interval.ms": { type: "int", default: 5000, min: 0, documentation: "The pause between polls." },
   "batch.max.rows": {

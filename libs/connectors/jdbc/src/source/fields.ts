@@ -1,6 +1,6 @@
 // The schema and the values of a result's columns, as Confluent's source maps JDBC types.
 import { DataError, Decimal, type Schema, Schemas, type Value } from "@moldau/connect";
-import { DAY_MS, instantOf, int64, type Zone } from "@moldau/rows";
+import { AVRO_LOGICAL_TYPE, DAY_MS, instantOf, int64, type Zone } from "@moldau/rows";
 import type { Cell, Column } from "../database/database";
 import { type Instant, parseTime, parseTimestamp } from "../database/times";
 import type { SourceSettings } from "./config";
@@ -26,6 +26,8 @@ export function readerOf(column: Column, options: FieldOptions): FieldReader {
     if (nanos !== 0) options.onTruncated(column);
     return ms;
   };
+  const { "timestamp.granularity": granularity, "db.timezone": zoneName } = options.settings;
+  const hasMicros = granularity === "adaptive" && (column.digits ?? 6) > 3;
   switch (kind) {
     case "int8":
     case "int16":
@@ -45,13 +47,16 @@ export function readerOf(column: Column, options: FieldOptions): FieldReader {
     case "date":
       return { schema: Schemas.date(), read: (text: string) => parseTimestamp(text).ms / DAY_MS };
     case "time":
+      if (hasMicros) return microsReader("time-micros", parseTime);
       return { schema: Schemas.time(), read: (text: string) => inMs(parseTime(text)) };
     case "timestamp":
     case "instant": {
       const instant = (text: string): Instant => readInstant(text, column, options.zone);
       const nanos = ({ ms, nanos }: Instant): bigint => BigInt(ms) * 1_000_000n + BigInt(nanos);
-      const granularity = options.settings["timestamp.granularity"];
-      if (granularity === "connect_logical")
+      // Unless db.timezone makes it an instant, a timestamp without a zone stays one.
+      const isLocal = kind === "timestamp" && zoneName === "UTC";
+      if (hasMicros) return microsReader(isLocal ? "local-timestamp-micros" : "timestamp-micros", instant);
+      if (granularity === "connect_logical" || granularity === "adaptive")
         return { schema: Schemas.timestamp(), read: (text: string) => inMs(instant(text)) };
       if (granularity === "nanos_string")
         return { schema: Schemas.string(), read: (text: string) => String(nanos(instant(text))) };
@@ -71,6 +76,17 @@ export function readerOf(column: Column, options: FieldOptions): FieldReader {
 export function readInstant(text: string, { kind }: Column, zone: Zone): Instant {
   const { ms, nanos } = parseTimestamp(text);
   return { ms: kind === "instant" ? ms : instantOf(ms, zone), nanos };
+}
+
+function microsReader(logicalType: string, parse: (text: string) => Instant): FieldReader {
+  return {
+    schema: Schemas.int64({ parameters: { [AVRO_LOGICAL_TYPE]: logicalType } }),
+    read(text: string) {
+      const { ms, nanos } = parse(text);
+      const micros = ms * 1000 + nanos / 1000;
+      return Number.isSafeInteger(micros) ? micros : int64(BigInt(ms) * 1000n + BigInt(nanos / 1000));
+    },
+  };
 }
 
 function checkedNanos(nanos: bigint): Value {

@@ -1,15 +1,14 @@
 /**
  * Reads the new rows of one table or query (its *origin*). The *cursor* has the columns that order the rows: an incrementing
- * id, timestamps, or both. Each poll selects the rows after the stored offset, in that order. A transaction that commits late
- * can add rows before the offset, which are never read. Ranges are therefore counted again later, and missed rows are reported
- * as an incident.
+ * id, timestamps, or both. Each poll selects the rows after the stored offset, in that order, up to a *horizon*: the last row
+ * that was visible at some moment. It waits until the transactions of that moment have ended, because they can add earlier
+ * rows. Rows that are late for another reason, such as an application's clock, are found by counting the ranges again.
  */
 import { isDeepStrictEqual } from "node:util";
 import {
   DataError,
   formatJson,
   type Position,
-  reportIncident,
   Schemas,
   setField,
   type SourceContext,
@@ -18,11 +17,11 @@ import {
   type Value,
 } from "@moldau/connect";
 import { DAY_MS, int64, type Zone, zoneOf } from "@moldau/rows";
-import { incident } from "@moldau/problems";
 import type { Cell, Column, Database } from "../database/database";
 import { formatDate, formatTimestamp, type Instant } from "../database/times";
 import type { SourceSettings } from "./config";
 import { type FieldReader, readerOf, readInstant } from "./fields";
+import { type Obstacle, watchTransactions } from "./open-transactions";
 import { columnsOf, type Cursor, cursorOf, type Origin } from "./origins";
 import { type ReadRange, ReadRanges } from "./read-ranges";
 
@@ -32,6 +31,18 @@ interface Layout extends Cursor {
   readonly schema: StructSchema;
 }
 
+interface Horizon {
+  /** The condition for the rows between the offset and the horizon. */
+  readonly condition: string;
+  readonly obstacle: Obstacle;
+  readonly sinceMs: number;
+  hasWarned?: boolean;
+}
+
+/** A busy database always has open transactions, and most end within these pauses instead of costing a whole poll interval. */
+const SETTLING_PAUSES_MS = [5, 20, 75];
+const WAIT_WARNING_MS = 60_000;
+
 export class Poller {
   private readonly zone: Zone;
   private readonly sourcePartition: Position;
@@ -39,6 +50,7 @@ export class Poller {
   private offset: Position;
   private readonly ranges: ReadRanges;
   private layout: Layout | undefined;
+  private horizon: Horizon | undefined;
   private hasWarnedOfTruncation = false;
 
   constructor(
@@ -55,28 +67,87 @@ export class Poller {
   }
 
   async *poll(): AsyncIterable<SourceItem[]> {
-    const { database, sourcePartition } = this;
     const { config } = this.context;
     const layout = await this.currentLayout();
-    const sql = `SELECT * FROM ${this.origin.from}${this.clauses(layout, await this.upperBound(layout))}`;
+    const from = this.offset;
+    const condition = config.mode === "bulk" ? "TRUE" : await this.settledRange(layout);
+    const rows = condition === undefined ? 0 : yield* this.read(condition, layout, { advances: true });
+    if (rows === undefined) return yield* this.poll();
+    // Only tables are counted again. A query can be expensive, and its rows can appear for other reasons than a late commit.
+    if (config.mode === "bulk" || !this.origin.table) return;
+    for (const range of this.ranges.add({ from, to: this.offset, rows }, performance.now()))
+      yield* this.readLateRows(range, layout);
+  }
+
+  /** Returns the condition for the next rows, or undefined if there are none, or if a transaction may still add to them. */
+  private async settledRange(layout: Layout): Promise<string | undefined> {
+    const pausesMs = this.horizon ? [] : SETTLING_PAUSES_MS;
+    const horizon = (this.horizon ??= await this.findHorizon(layout));
+    if (horizon === undefined) return undefined;
+    let obstacle = await horizon.obstacle();
+    for (const pauseMs of pausesMs) {
+      if (obstacle === undefined) break;
+      await this.context.sleep(pauseMs);
+      obstacle = await horizon.obstacle();
+    }
+    if (obstacle === undefined) {
+      this.horizon = undefined;
+      return horizon.condition;
+    }
+    if (!horizon.hasWarned && performance.now() - horizon.sinceMs >= WAIT_WARNING_MS) {
+      horizon.hasWarned = true;
+      this.context.log.warn(`The new rows of ${this.origin.name} wait for ${obstacle}, which may add earlier ones.`);
+    }
+    return undefined;
+  }
+
+  private async findHorizon(layout: Layout): Promise<Horizon | undefined> {
+    const { database, origin } = this;
+    const upperBound = await this.upperBound(layout);
+    const bound = upperBound ? ` AND ${this.expressionsOf(layout).time} < ${this.literal(upperBound, layout)}` : "";
+    const unread = this.after(this.offset, layout) + bound;
+    const columns = [...layout.timestamps, ...(layout.incrementing ? [layout.incrementing] : [])];
+    const names = columns.map(({ name }) => database.quote(name)).join(", ");
+    const sql = `SELECT ${names} FROM ${origin.from} WHERE ${unread}${this.orderOf(layout, "DESC")} LIMIT 1`;
+    let row: readonly Cell[] | undefined;
+    for await (const { rows } of database.select(sql, 2)) row ??= rows[0];
+    if (row === undefined) return undefined;
+    const last = this.offsetOf(row, { ...layout, columns });
+    const condition = last ? `${unread} AND NOT (${this.after(last, layout)})` : unread;
+    const includesReaders = upperBound !== undefined && this.context.config["timestamp.delay.interval.ms"] === 0;
+    const obstacle = await watchTransactions(database, { range: `${origin.from} WHERE ${condition}`, includesReaders });
+    return { condition, obstacle, sinceMs: performance.now() };
+  }
+
+  /**
+   * Yields the rows that meet a condition, and returns their number, or undefined if the table was altered after its layout was
+   * read. With `advances`, they move the offset.
+   */
+  private async *read(
+    condition: string,
+    layout: Layout,
+    { advances }: { advances: boolean },
+  ): AsyncGenerator<SourceItem[], number | undefined> {
+    const { database, sourcePartition } = this;
+    const sql = `SELECT * FROM ${this.origin.from} WHERE ${condition}${this.orderOf(layout, "ASC")}`;
     const offsetAtStart = this.offset;
     let count = 0;
     let isOutdated = false;
 
-    for await (const { columns, rows } of database.select(sql, config["batch.max.rows"])) {
-      // The table can be altered after its layout was read. The result is still read to its end, which frees the connection.
+    for await (const { columns, rows } of database.select(sql, this.context.config["batch.max.rows"])) {
+      // The result is still read to its end, which frees the connection.
       isOutdated ||= !isDeepStrictEqual(namesOf(columns), namesOf(layout.columns));
       if (isOutdated) continue;
       count += rows.length;
       let batch: SourceItem[] = [];
       for (const row of rows) {
-        const offset = this.offsetOf(row, layout) ?? this.offset;
+        const offset = (advances && this.offsetOf(row, layout)) || this.offset;
         // Rows can share a timestamp, so that offset counts only after the last of them.
         if (!layout.incrementing && this.offset !== offsetAtStart && !isSameTime(offset, this.offset)) {
           batch.push({ sourcePartition, sourceOffset: this.offset });
         }
         this.offset = offset;
-        const sourceOffset = layout.incrementing ? offset : undefined;
+        const sourceOffset = layout.incrementing || !advances ? offset : undefined;
         try {
           batch.push({
             topic: this.origin.topic,
@@ -95,25 +166,23 @@ export class Poller {
       }
       if (batch.length > 0) yield batch;
     }
-    if (isOutdated) return yield* this.poll();
+    if (isOutdated) return undefined;
     if (!layout.incrementing && this.offset !== offsetAtStart) yield [{ sourcePartition, sourceOffset: this.offset }];
-    // Only tables are counted again. A query can be expensive, and its rows can appear for other reasons than a late commit.
-    if (config.mode === "bulk" || !this.origin.table) return;
-    for (const range of this.ranges.add({ from: offsetAtStart, to: this.offset, rows: count }, performance.now()))
-      await this.countAgain(range, layout);
+    return count;
   }
 
-  private async countAgain(range: ReadRange, cursor: Cursor): Promise<void> {
-    const { name, from, topic } = this.origin;
-    const sql = `SELECT COUNT(*) FROM ${from} WHERE ${this.after(range.from, cursor)} AND NOT (${this.after(range.to, cursor)})`;
+  /** Reads a range again if it has more rows than were read. */
+  private async *readLateRows(range: ReadRange, layout: Layout): AsyncGenerator<SourceItem[]> {
+    const { name, from } = this.origin;
+    const condition = `${this.after(range.from, layout)} AND NOT (${this.after(range.to, layout)})`;
     let missed = 0;
-    for await (const { rows } of this.database.select(sql, 2)) missed = Number(rows[0]![0]) - range.rows;
+    for await (const { rows } of this.database.select(`SELECT COUNT(*) FROM ${from} WHERE ${condition}`, 2))
+      missed = Number(rows[0]![0]) - range.rows;
     if (missed <= 0) return;
-    this.ranges.forget(range);
-    reportIncident(
-      this.context.log,
-      incident("late-rows", { subject: name, missed, offset: formatJson(range.from), topics: [topic] }),
+    this.context.log.warn(
+      `${missed} of the rows of ${name} after the offset ${formatJson(range.from)} appeared after later ones. The task reads that range again, which repeats up to ${range.rows} rows.`,
     );
+    range.rows = (yield* this.read(condition, layout, { advances: false })) ?? range.rows;
   }
 
   /** The schema keeps its identity while the columns are unchanged. */
@@ -121,11 +190,13 @@ export class Poller {
     const { origin, zone, context } = this;
     const columns = await columnsOf(this.database, origin);
     if (this.layout && isDeepStrictEqual(columns, this.layout.columns)) return this.layout;
+    // Its condition may name a column that is gone.
+    this.horizon = undefined;
     const onTruncated = ({ name }: Column): void => {
       if (this.hasWarnedOfTruncation) return;
       this.hasWarnedOfTruncation = true;
       context.log.warn(
-        `The column ${name} of ${origin.name} has microseconds, and records have milliseconds. See timestamp.granularity.`,
+        `The column ${name} of ${origin.name} has microseconds, and records have milliseconds. To keep them, set timestamp.granularity=adaptive.`,
       );
     };
     const readers = columns.map((column) => readerOf(column, { settings: context.config, zone, onTruncated }));
@@ -147,11 +218,10 @@ export class Poller {
     return { ms: ms - 1000 - this.context.config["timestamp.delay.interval.ms"], nanos: 0 };
   }
 
-  private clauses(cursor: Cursor, upperBound: Instant | undefined): string {
+  private orderOf(cursor: Cursor, direction: "ASC" | "DESC"): string {
     const { id, time } = this.expressionsOf(cursor);
-    if (!id && !time) return "";
-    const bound = upperBound ? ` AND ${time} < ${this.literal(upperBound, cursor)}` : "";
-    return ` WHERE ${this.after(this.offset, cursor)}${bound} ORDER BY ${[time, id].filter(Boolean).join(", ")}`;
+    const terms = [time, id].flatMap((each) => (each ? `${each} ${direction}` : []));
+    return terms.length === 0 ? "" : ` ORDER BY ${terms.join(", ")}`;
   }
 
   /** The condition for the rows that follow an offset. */

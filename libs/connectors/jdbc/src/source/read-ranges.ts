@@ -1,4 +1,4 @@
-// A row whose transaction commits after a later row was read lies before the offset, so no poll returns it. It shows only when
+// A row that appears after a later row was read lies before the offset, so no poll returns it. It shows only when
 // a range is counted again, and has more rows than were read.
 import type { Position } from "@moldau/connect";
 
@@ -6,7 +6,8 @@ import type { Position } from "@moldau/connect";
 export interface ReadRange {
   readonly from: Position;
   readonly to: Position;
-  readonly rows: number;
+  /** How many of them have been read. */
+  rows: number;
 }
 
 /** A range spans this many polls, so that counting adds little to the database's work. */
@@ -36,10 +37,5 @@ export class ReadRanges {
     const due = this.waiting.filter(({ dueMs }) => dueMs <= nowMs);
     this.waiting = this.waiting.filter(({ dueMs }) => dueMs > nowMs);
     return [...new Set(due.map(({ range }) => range))];
-  }
-
-  /** Forgets a range that has been reported. */
-  forget(range: ReadRange): void {
-    this.waiting = this.waiting.filter((each) => each.range !== range);
   }
 }

@@ -81,7 +81,7 @@ async function readerOf(
   const expectedRows = (records: readonly SinkRecord[], columnCount: number): ComparableRow[] =>
     records.flatMap((record) => {
       const change = changeOf(record, settings, placeholder);
-      if (change.kind === "skip" || change.table !== first.table) return [];
+      if (change?.table !== first.table) return [];
       const values = new Map([...change.keys, ...change.others].map(({ name, value }) => [name, value]));
       return rowOfTexts(
         readColumns

@@ -9,12 +9,12 @@ import {
   type SinkRecord,
   type Value,
 } from "@moldau/connect";
-import { conversionsBy, JSON_REMEDY, unconvertedWarner } from "@moldau/connectors-kit";
+import { conversionsBy, unconvertedWarner } from "@moldau/connectors-kit";
 import { type FormatName, simpleName, type SinkConfig } from "../config";
 import { unannotatedRule } from "./column-types";
 import type { FolderTypes } from "./folder-types";
 import type { Format } from "./format";
-import { byteArrayFormat, jsonFormat, stringFormat } from "./line-formats";
+import { byteArrayFormat, convertsLines, jsonFormat, stringFormat } from "./line-formats";
 import type { Compatibility } from "./projection";
 
 export interface Content {
@@ -66,12 +66,11 @@ export async function loadContents(config: SinkConfig, folders: FolderTypes, log
     schemaOf: (record) => record.valueSchema,
     valueOf: (record) => record.value,
   };
-  const mode = config["logical.types"];
-  const folderRemedy = config["raw.encodings.enabled"] ? RAW_REMEDY : FOLDER_REMEDY;
-  const allContents = [...sidecars, values].map((each) => withTypes(each, { mode, folders, folderRemedy, log }));
+  const allContents = [...sidecars, values].map((each) => withTypes(each, { config, folders, log }));
   // A tombstone has no value, so only its key and its headers are stored.
   const ofTombstone = allContents.slice(0, -1);
-  const dependsOnFolder = mode === "auto" && allContents.some(({ format }) => format.hasOneSchema);
+  const dependsOnFolder =
+    config["logical.types"] === undefined && allContents.some(({ format }) => format.hasOneSchema);
   return {
     prepare: (records) => (dependsOnFolder ? folders.prepare(records) : undefined),
     contentsOf: (record) => (record.value === null ? ofTombstone : allContents),
@@ -79,26 +78,23 @@ export async function loadContents(config: SinkConfig, folders: FolderTypes, log
 }
 
 /**
- * Adds the conversion of logical types. With `logical.types=auto`, it applies only where `folders` says that the topic's files
- * have converted types.
+ * Adds the conversion of logical types. Without `logical.types`, a format with a schema has it only where `folders` says that the
+ * topic's files have converted types.
  */
 function withTypes(
   content: Content,
-  {
-    mode,
-    folders,
-    folderRemedy,
-    log,
-  }: { mode: SinkConfig["logical.types"]; folders: FolderTypes; folderRemedy: string; log: Log },
+  { config, folders, log }: { config: SinkConfig; folders: FolderTypes; log: Log },
 ): Content {
   const { typeRule, hasOneSchema } = content.format;
+  const mode = config["logical.types"];
   const [converted, kept] = [conversionsBy(typeRule), conversionsBy(unannotatedRule)];
-  const warn = unconvertedWarner(log, hasOneSchema ? folderRemedy : JSON_REMEDY);
+  const warn = unconvertedWarner(log, config["raw.encodings.enabled"] ? RAW_REMEDY : FOLDER_REMEDY);
   const conversionOf = (record: SinkRecord) => {
     const schema = content.schemaOf(record);
     if (schema === undefined) return undefined;
-    if (mode === "convert" || (hasOneSchema && folders.converts(record))) return converted(schema);
-    if (mode === "auto") warn(record.originalTopic, converted(schema).fields);
+    if (!hasOneSchema) return convertsLines(config) ? converted(schema) : kept(schema);
+    if (mode === "convert" || folders.converts(record)) return converted(schema);
+    if (mode === undefined) warn(record.originalTopic, converted(schema).fields);
     return kept(schema);
   };
   return {

@@ -12,17 +12,18 @@ const NEWLINE = Buffer.from("\n");
 const NULL = Buffer.from("null");
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", f: "\f", 0: "\0" };
 
+/** Whether these formats convert logical types. Their files have no schema, so a folder's earlier files do not decide. */
+export function convertsLines(config: SinkConfig): boolean {
+  const mode = config["logical.types"];
+  return mode === undefined ? config["json.decimal.format"] === undefined : mode === "convert";
+}
+
 export function jsonFormat(config: SinkConfig): Format {
-  if (config["logical.types"] === "convert")
+  if (convertsLines(config))
     return lineFormat(config, ".json", NEWLINE, (value, schema) => Buffer.from(formatJson(value, schema)));
-  const decimalFormat = config["json.decimal.format"];
+  const decimalFormat = config["json.decimal.format"] ?? "BASE64";
   const converter = new JsonConverter({ part: "value", hasEnvelope: false, decimalFormat, replacesNull: false });
-  return {
-    ...lineFormat(config, ".json", NEWLINE, (value, schema) => converter.serialize("", value, schema) ?? NULL),
-    // A decimal in Base64 loses its meaning too.
-    typeRule: (type, schema) =>
-      type.kind === "decimal" && decimalFormat === "BASE64" ? { schema, convert: type.read } : jsonRule(type, schema),
-  };
+  return lineFormat(config, ".json", NEWLINE, (value, schema) => converter.serialize("", value, schema) ?? NULL);
 }
 
 export function stringFormat(config: SinkConfig): Format {

@@ -1,5 +1,6 @@
 // The transforms of jcustenborder/kafka-connect-transform-common that tutorials use.
 import { cachedBySchema, DataError, defineTransform, fieldOf, LogicalNames, Schemas } from "@moldau/connect";
+import { annotatedMs } from "../kafka/timestamp-converter";
 import { onKeyOrValue, requireStruct, requireStructSchema, sides, structOf, withFields } from "../key-or-value";
 
 const javaPackage = "com.github.jcustenborder.kafka.connect.transform.common";
@@ -34,7 +35,10 @@ export const extractTimestamp = sides.map((side) =>
     config: { "field.name": { type: "string", required: true, documentation: "A field with Unix milliseconds." } },
     create({ "field.name": name }) {
       return (record) => {
-        const timestampMs = fieldOf(requireStruct(side.get(record).value, "ExtractTimestamp"), name);
+        const { schema, value } = side.get(record);
+        const time = fieldOf(requireStruct(value, "ExtractTimestamp"), name);
+        const field = schema?.type === "struct" ? schema.fields.find((each) => each.name === name) : undefined;
+        const timestampMs = time === null ? null : (annotatedMs(time, field?.schema) ?? time);
         if (typeof timestampMs === "number" && Number.isSafeInteger(timestampMs)) return { ...record, timestampMs };
         throw new DataError(`The field ${name} has no Unix milliseconds. Convert it with TimestampConverter first.`);
       };

@@ -22,6 +22,7 @@ import {
   withFields,
 } from "../key-or-value";
 import { castValue } from "./cast";
+import { fieldRequirement, optionalFieldsKey } from "./hidden-fields";
 
 const fieldFor = (what: string) =>
   ({ type: "string", documentation: `The field for ${what}. With the suffix \`!\`, it is not optional.` }) as const;
@@ -84,14 +85,19 @@ export const maskField = onKeyOrValue({
   config: {
     fields: { type: "list", required: true, documentation: "The fields to mask." },
     replacement: { type: "string", documentation: "The constant, for strings and numbers." },
+    ...optionalFieldsKey,
     ...nullKeys,
   },
+  hidesData: true,
   create(config) {
+    const requireMasked = fieldRequirement("fields", config.fields, config);
     const read = fieldReader(config);
     return (datum) => {
       if (datum.value === null) return datum;
       const fields = datum.schema?.type === "struct" ? datum.schema.fields : [];
-      const entries = entriesOf(datum, read, "MaskField").map(([name, value], index) => {
+      const given = entriesOf(datum, read, "MaskField");
+      requireMasked(given, datum.schema);
+      const entries = given.map(([name, value], index) => {
         const isMasked = value !== null && config.fields.includes(name);
         return [name, isMasked ? masked(value, fields[index]?.schema, config.replacement) : value] as const;
       });

@@ -27,6 +27,7 @@ import {
   structOf,
   withFields,
 } from "../key-or-value";
+import { fieldRequirement, optionalFieldsKey } from "./hidden-fields";
 
 export const extractField = onKeyOrValue({
   name: "ExtractField",
@@ -78,10 +79,13 @@ export const replaceField = onKeyOrValue({
     exclude: { type: "list", default: [], aliases: ["blacklist"], documentation: "The fields to remove." },
     include: { type: "list", default: [], aliases: ["whitelist"], documentation: "If set, the only fields to keep." },
     renames: { type: "list", default: [], check: checkPairs, documentation: "`old:new,…`" },
+    ...optionalFieldsKey,
     ...nullKeys,
   },
+  hidesData: true,
   create(config) {
     const { exclude, include } = config;
+    const requireExcluded = fieldRequirement("exclude", exclude, config);
     const renames = pairsOf(config.renames);
     const isKept = (name: string): boolean =>
       !exclude.includes(name) && (include.length === 0 || include.includes(name));
@@ -96,7 +100,9 @@ export const replaceField = onKeyOrValue({
     });
     return (datum) => {
       if (datum.value === null) return datum;
-      const kept = entriesOf(datum, read, "ReplaceField").filter(([name]) => isKept(name));
+      const entries = entriesOf(datum, read, "ReplaceField");
+      requireExcluded(entries, datum.schema);
+      const kept = entries.filter(([name]) => isKept(name));
       const value = structOf(kept.map(([name, field]) => [nameOf(name), field]));
       return { schema: datum.schema && schemaOf(datum.schema), value };
     };
@@ -107,8 +113,9 @@ export const flatten = onKeyOrValue({
   name: "Flatten",
   alsoIn: CONFLUENT_PACKAGE,
   documentation: "Replaces nested structs with fields whose names are joined. Arrays stay as they are.",
-  config: { delimiter: { type: "string", default: ".", documentation: "What joins the names." } },
-  create({ delimiter }) {
+  config: { delimiter: { type: "string", default: ".", documentation: "What joins the names." }, ...nullKeys },
+  create(config) {
+    const { delimiter } = config;
     const fieldsOf = (schema: Schema, prefix: string, isOptional: boolean): Field[] =>
       requireStructSchema(schema, "Flatten").fields.flatMap((field) => {
         const optional = isOptional || field.schema.optional === true;
@@ -118,7 +125,7 @@ export const flatten = onKeyOrValue({
     const schemaOf = cachedBySchema((schema) =>
       withFields({ ...schema, optional: false }, fieldsOf(schema, "", schema.optional === true)),
     );
-    const read = fieldReader({ "replace.null.with.default": true });
+    const read = fieldReader(config);
     const collect = (datum: Datum, prefix: string, into: Record<string, Value>): Record<string, Value> => {
       for (const [index, [name, value]] of entriesOf(datum, read, "Flatten").entries()) {
         const schema = datum.schema?.type === "struct" ? datum.schema.fields[index]!.schema : undefined;

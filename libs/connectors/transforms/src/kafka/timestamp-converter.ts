@@ -7,7 +7,17 @@ import {
   Schemas,
   type Value,
 } from "@moldau/connect";
-import { checkedInt64, DAY_MS, timeFormatter, timestampParser, zoneOf } from "@moldau/rows";
+import {
+  AVRO_LOGICAL_TYPE,
+  checkedInt64,
+  DAY_MS,
+  logicalTypeOf,
+  NANOS_PER_UNIT,
+  splitNanos,
+  timeFormatter,
+  timestampParser,
+  zoneOf,
+} from "@moldau/rows";
 import {
   entriesOf,
   fieldReader,
@@ -96,7 +106,7 @@ export const timestampConverter = onKeyOrValue({
       Timestamp: (ms) => ms,
     };
     const convert = (value: Value, schema: Schema | undefined): Value =>
-      value === null ? null : writers[target](readers[formOf(value, schema)](value));
+      value === null ? null : writers[target](annotatedMs(value, schema) ?? readers[formOf(value, schema)](value));
     const converted = (schema: Schema): Schema => schemas[target]({ optional: schema.optional });
 
     if (field === "") {
@@ -125,6 +135,15 @@ export const timestampConverter = onKeyOrValue({
     };
   },
 });
+
+/** The milliseconds of a time whose schema has a unit of Avro's, as the JDBC source and the Protobuf converter give it. */
+export function annotatedMs(value: NonNullable<Value>, schema: Schema | undefined): number | undefined {
+  const type = schema?.parameters?.[AVRO_LOGICAL_TYPE] === undefined ? undefined : logicalTypeOf(schema);
+  if (type?.kind !== "time" && type?.kind !== "timestamp" && type?.kind !== "instant") return undefined;
+  const nanos = type.read(value);
+  if (typeof nanos === "number") throw new DataError("The time is infinite.");
+  return Number(splitNanos(nanos, NANOS_PER_UNIT[3]).units);
+}
 
 function formOf(value: Value, schema: Schema | undefined): Form {
   if (schema?.name === LogicalNames.date) return "Date";

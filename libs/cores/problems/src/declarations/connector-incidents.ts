@@ -20,17 +20,6 @@ const COPY_SCHEMA = { ...COPY, page: "connect/copies.md#migrations" } as const;
 const SEARCH = { workload: "Search sink", page: "connect/elasticsearch.md" } as const;
 const HTTP = { workload: "HTTP source", subject: "TOPIC", page: "connect/http.md" } as const;
 
-const skippedEvents = (what: string, key: string) => ({
-  ...JDBC_SINK,
-  subject: "TOPIC",
-  text: ({ subject }: Subject) =>
-    `The ${what} in ${subject} are skipped, because ${key} is false, so the copy keeps rows that the source no longer has.`,
-  cause: `The sink skips ${what}, because \`${key}\` is not set, so the copy keeps rows that the source no longer has.`,
-  ...repairedBy(
-    `Set ${key} to true and delete those rows, or set it to false explicitly to keep them. Then acknowledge the incident.`,
-  ),
-});
-
 export const CONNECTOR_INCIDENTS = {
   "stale-rows": {
     ...CAPTURE,
@@ -100,19 +89,6 @@ export const CONNECTOR_INCIDENTS = {
     cause: "Events include the history of a system-versioned table.",
     ...repairedBy("Add it to table.exclude.list, correct its copies, and acknowledge the incident."),
   },
-  "late-rows": {
-    workload: "JDBC source",
-    subject: "TABLE",
-    text: ({ subject, missed, offset }: Subject & { missed: number; offset: string }) =>
-      `Polling has missed at least ${missed} of the rows of ${subject} after the offset ${offset}, which were committed after later rows had been read.`,
-    cause: "Polling has missed rows that were committed late.",
-    ...repairedBy(
-      "Use change capture, or a timestamp mode with a longer timestamp.delay.interval.ms. Move the offset back with moldau connect offsets, and acknowledge the incident.",
-    ),
-    page: "connect/jdbc.md",
-  },
-  "skipped-deletes": skippedEvents("deletes", "delete.enabled"),
-  "skipped-truncations": skippedEvents("truncations", "truncate.enabled"),
   "skipped-updates": {
     ...JDBC_SINK,
     text: ({ subject }: Subject) => `An update matched no row of ${subject}, so its record is skipped.`,
@@ -127,15 +103,6 @@ export const CONNECTOR_INCIDENTS = {
     cause: "A new row lacks a large value that the source did not send.",
     ...repairedBy(
       "Set the source table's REPLICA IDENTITY to FULL, take a snapshot of it, and acknowledge the incident.",
-    ),
-  },
-  "rounded-values": {
-    ...JDBC_SINK,
-    subject: "COLUMN",
-    text: ({ subject, error }: Subject & { error: string }) => `The database rounds values of ${subject}. ${error}`,
-    cause: "The database rounds the values of a column.",
-    ...repairedBy(
-      "Widen the column or set auto.evolve, write the rows again, and acknowledge the incident. To accept the rounding, set rounding.enabled.",
     ),
   },
   "unordered-cascade": {
@@ -282,17 +249,6 @@ export const CONNECTOR_INCIDENTS = {
       `The target may have records that the topic has lost, and a sink that identifies records by their offsets may omit the new ones. Compare the target with ${subject}, and run \`moldau workload acknowledge ${shellWord(connectorName)}\`.`,
     cause: "The log has lost records that the sink had read, so the target may have records that the topic lacks.",
     remedy: "Compare the target with the topic, and acknowledge the incident.",
-  },
-  "protobuf-times": {
-    workload: "Sink",
-    text: ({ field }: { field: string }) =>
-      `The field ${field} has times that are finer than milliseconds, and those digits are dropped.`,
-    repair: ({ part }: { part: string }) =>
-      `Set ${part}.converter.time.digits to 6 or 9 and reset the offsets, or set it to 3 to accept that.`,
-    cause: "The Protobuf converter drops the digits of times that are finer than milliseconds.",
-    remedy:
-      "Set the converter's `time.digits` to 6 or 9 and reset the offsets, or set it to 3. Then acknowledge the incident.",
-    page: "connect/converters.md",
   },
   rewound: {
     workload: "S3, HDFS or directory sink",

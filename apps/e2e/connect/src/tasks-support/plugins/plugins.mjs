@@ -77,6 +77,7 @@ export const lines = defineSink({
     reject: { type: "list", default: [] },
     "hold.from": { type: "int", documentation: "Records from this offset on are accepted, but never confirmed." },
     "start.at": { type: "int" },
+    "rows.by.last.digit": { type: "boolean" },
     "put.ms": { type: "int", documentation: "Each record is a batch, and takes this long." },
     "block.ms": { type: "int", documentation: "Each record is a batch, and blocks the thread for this long." },
   },
@@ -97,6 +98,7 @@ export const lines = defineSink({
           confirmed.set(partition, { topic, partition, offset: offset + 1 });
         }
       },
+      ...(config["rows.by.last.digit"] && { rowOf: ({ value }) => ({ table: "t", key: String(value.n % 10) }) }),
       ...(holds && { flush: () => [...confirmed.values()] }),
       ...(config["start.at"] && { assigned: (all) => all.map((each) => ({ ...each, offset: config["start.at"] })) }),
     };

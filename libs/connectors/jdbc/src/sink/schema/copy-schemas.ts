@@ -31,7 +31,7 @@ export function copySchemas(
   /** Undefined if the record shows no definition, as after a converter without schemas. */
   function tableOfSample(record: SinkRecord) {
     const example = changeOf(record, settings, { matches: () => false });
-    if (example.kind === "skip" || definitionOf(example) === undefined) return undefined;
+    if (example === undefined || definitionOf(example) === undefined) return undefined;
     return { example, source: sourceTableOf(example)!, table: target.table(example.table) };
   }
 

@@ -59,10 +59,7 @@ export async function beginRebuild(options: RebuildOptions): Promise<TableRebuil
     await clear().finally(() => lock.release());
   };
   const changesOf = (records: readonly SinkRecord[]): Change[] =>
-    records.flatMap((record) => {
-      const change = changeOf(record, settings, { matches: () => false });
-      return change.kind === "skip" ? [] : change;
-    });
+    records.flatMap((record) => changeOf(record, settings, { matches: () => false }) ?? []);
   const write = async (records: readonly SinkRecord[]): Promise<void> => {
     const definition = definitionOf(example);
     if (changesOf(records).some((change) => (definitionOf(change) ?? definition) !== definition))
