@@ -100,8 +100,8 @@ it("converts a stored sink of release 0.4, and keeps its keys when a user sends 
   expect(logLines.join()).not.toContain("converted the connector");
 });
 
-it("fences the producers of earlier tasks before new ones start", async () => {
-  const { call } = await start({ "group.id": "exact", "exactly.once.source.support": "enabled" });
+it("a new group fences the producers of earlier tasks before new ones start", async () => {
+  const { call } = await start({ "group.id": "exact" });
   await call("PUT /connectors/e/config", configOf(2));
   await untilStates(call, "e", "RUNNING RUNNING RUNNING");
   expect(takeEvents()).toEqual(["start e-0", "start e-1"]);

@@ -20,6 +20,8 @@ export interface RuntimeOptions {
   readonly offsetsTopic: string;
   /** The worker's keys for which `isRuntimeKey` holds. */
   readonly properties: Properties;
+  /** Whether the worker group is exactly-once unless the workers have `exactly.once.source.support`. */
+  readonly isExactlyOnceByDefault?: (() => boolean) | undefined;
   /** Keeps the spans of records for the console and `moldau trace`. */
   readonly tracing?: ServiceTracing | undefined;
   /** The messages contain no secrets. */
@@ -246,7 +248,8 @@ export interface Replay {
 
 /** The runtime's methods reject with a `ConfigError` if the caller is at fault. No error contains a secret. */
 export interface TaskRuntime {
-  readonly isExactlyOnce: boolean;
+  /** Whether a source with these properties writes in transactions. */
+  isExactlyOnce(properties: Properties): boolean;
   /** One warning for each of the worker's keys that has no effect. */
   readonly warnings: readonly string[];
   plugins(): Promise<readonly PluginInfo[]>;

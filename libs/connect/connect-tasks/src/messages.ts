@@ -124,7 +124,7 @@ export const REPORT_MS = 1_000;
 export type Request = "token" | "ownership";
 
 export type ToThread =
-  | { readonly type: "job"; readonly job: Job }
+  | { readonly type: "job"; readonly job: Job; readonly isExactlyOnce: boolean }
   | { readonly type: "pause"; readonly isPaused: boolean }
   | { readonly type: "watch"; readonly isWatched: boolean }
   | { readonly type: "forgetTopics" }

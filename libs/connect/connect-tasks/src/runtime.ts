@@ -28,6 +28,7 @@ import { Catalog } from "./catalog";
 import { readRuntimeConfig, type RuntimeConfig } from "./keys/runtime-keys";
 import type { Failure, InputOf, Job, JobName, ResultOf } from "./messages";
 import { HIDDEN, type Redact, redactJson, redactor, secretKeysOf, secretsOf } from "./secrets";
+import { deliversExactlyOnce } from "./source/delivery";
 import { redactError, SupervisedTask } from "./supervisor/supervised-task";
 import { TaskSpans } from "./supervisor/task-spans";
 import { ThreadPool } from "./supervisor/thread-pool";
@@ -43,7 +44,6 @@ export function createTaskRuntime(options: RuntimeOptions): TaskRuntime {
 }
 
 class Runtime implements TaskRuntime {
-  readonly isExactlyOnce: boolean;
   readonly warnings: readonly string[];
   private readonly config: RuntimeConfig;
   private readonly pool: ThreadPool;
@@ -54,7 +54,6 @@ class Runtime implements TaskRuntime {
   constructor(private readonly options: RuntimeOptions) {
     const { client, groupId, configTopic, offsetsTopic, properties } = options;
     ({ config: this.config, warnings: this.warnings } = readRuntimeConfig(properties));
-    this.isExactlyOnce = this.config["exactly.once.source.support"] === "enabled";
     const { bootstrap, tls, sasl } = client;
     const hasTokens = sasl?.mechanism === "OAUTHBEARER";
     // A token callback cannot be copied to a thread, so threads request their tokens from the main thread.
@@ -68,8 +67,14 @@ class Runtime implements TaskRuntime {
     this.pool = new ThreadPool({
       data: { client: copied, groupId, configTopic, offsetsTopic, properties, config: this.config, sampleRatio },
       spans: this.spans,
+      isExactlyOnce: (properties) => this.isExactlyOnce(properties),
       token: hasTokens ? () => sasl.token() : undefined,
     });
+  }
+
+  isExactlyOnce(properties: Properties): boolean {
+    const isGroupDefault = this.options.isExactlyOnceByDefault?.() ?? false;
+    return deliversExactlyOnce(properties, { config: this.config, isGroupDefault });
   }
 
   async plugins(): Promise<readonly PluginInfo[]> {

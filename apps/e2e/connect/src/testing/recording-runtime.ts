@@ -13,9 +13,10 @@ export const taskConfigs = new Map<string, TaskOptions["config"]>();
 const STOP_MS = 30;
 const plugin: PluginInfo = { name: "Recorded", aliases: [], kind: "source", version: "1", documentation: "", keys: [] };
 
-export function createRecordingRuntime({ properties }: RuntimeOptions): Partial<TaskRuntime> {
+export function createRecordingRuntime({ properties, isExactlyOnceByDefault }: RuntimeOptions): Partial<TaskRuntime> {
+  const support = properties["exactly.once.source.support"];
   return {
-    isExactlyOnce: properties["exactly.once.source.support"] === "enabled",
+    isExactlyOnce: () => (support === undefined ? isExactlyOnceByDefault!() : support === "enabled"),
     warnings: [],
     plugin: async () => plugin,
     secretKeys: async () => new Set(),

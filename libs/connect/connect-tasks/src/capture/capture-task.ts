@@ -9,7 +9,6 @@ import { isDeepStrictEqual } from "node:util";
 import { timerMs } from "@moldau/base";
 import type { CapturedTables, Position, SourceConnector, SourceState, TableReader, TableTopics } from "@moldau/connect";
 import type { CommitMark } from "@moldau/extensions";
-import { isExactlyOnce } from "../connector/connector";
 import { messageOf, unlessForbidden } from "../connector/failures";
 import type { Task } from "../connector/task";
 import { type Range, rangesOf } from "../connector/topics";
@@ -97,7 +96,7 @@ export class CaptureTask implements TableTopics {
   }
 
   onAcknowledged(): void {
-    if (!isExactlyOnce(this.task.connector.scope)) this.onCommitted();
+    if (!this.task.connector.scope.isExactlyOnce) this.onCommitted();
   }
 
   onCommitted(): void {

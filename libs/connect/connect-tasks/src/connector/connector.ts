@@ -134,7 +134,7 @@ function checkDeadLetters(common: CommonConfig, findings: Findings): void {
 
 function checkBoundary(common: CommonConfig, scope: Scope, { unused }: Findings): void {
   const [key, intervalKey] = ["transaction.boundary", "transaction.boundary.interval.ms"] as const;
-  if (common[key] !== "poll" && !isExactlyOnce(scope)) {
+  if (common[key] !== "poll" && !scope.isExactlyOnce) {
     const message = `${key} has no effect without exactly-once delivery. Remove it, or set the workers' exactly.once.source.support=enabled.`;
     unused.push({ key, message });
   }
@@ -180,10 +180,6 @@ function checkTopics(common: CommonConfig): void {
   }
 }
 
-export function isExactlyOnce({ worker }: Scope): boolean {
-  return worker.config["exactly.once.source.support"] === "enabled";
-}
-
 function checkExactlyOnce(
   source: SourceConnector,
   config: ConfigOf<ConfigDefinition>,
@@ -200,7 +196,7 @@ function checkExactlyOnce(
   }
   if (common["exactly.once.support"] !== "required") return;
   const key = "exactly.once.support";
-  if (!isExactlyOnce(scope)) {
+  if (!scope.isExactlyOnce) {
     throw new ConfigError("Exactly-once delivery needs exactly.once.source.support=enabled on all workers.", { key });
   }
   if (!source.exactlyOnce?.(config)) {
@@ -216,7 +212,7 @@ function checkInterval(
   findings: Findings,
 ): void {
   if (
-    !isExactlyOnce(scope) ||
+    !scope.isExactlyOnce ||
     common["transaction.boundary"] !== "interval" ||
     boundaryIntervalMs(common, scope) < transactionTimeoutMs
   )

@@ -46,8 +46,8 @@ export const runtimeKeys = {
   "exactly.once.source.support": {
     type: "string",
     values: ["disabled", "preparing", "enabled"],
-    default: "disabled",
-    documentation: "Whether sources write their records and offsets in transactions (KIP-618).",
+    documentation:
+      "Whether sources write their records and offsets in transactions (KIP-618). Without this key, [they do in a new group](exactly-once.md).",
   },
   "offset.flush.interval.ms": {
     type: "long",

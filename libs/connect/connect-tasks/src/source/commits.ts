@@ -172,11 +172,14 @@ export class TransactionalCommits implements Commits {
   private readonly pending;
   private readonly producer;
   private readonly intervalMs: number;
+  /** How long a transaction waits for a boundary. There is no limit if a setting asks for exactly-once delivery. */
+  private readonly openMsMax: number;
   private readonly needsOffset: boolean;
   private readonly hasConnectorBoundaries: boolean;
   private state: "closed" | "open" | "committing" = "closed";
   private committed: Promise<void> = Promise.resolve();
   private committedMs = -Infinity;
+  private begunMs = 0;
   private timer: NodeJS.Timeout | undefined;
   private isDue = false;
   /** The records in the transaction are exactly those before its offsets. */
@@ -204,6 +207,11 @@ export class TransactionalCommits implements Commits {
     const boundary = common["transaction.boundary"];
     this.intervalMs = boundary === "interval" ? boundaryIntervalMs(common, scope) : POLL_INTERVAL_MS;
     this.hasConnectorBoundaries = boundary === "connector";
+    const isAskedFor =
+      scope.worker.config["exactly.once.source.support"] !== undefined ||
+      common["exactly.once.support"] === "required" ||
+      boundary !== "poll";
+    this.openMsMax = isAskedFor ? Infinity : clients.transactionTimeoutMs / 2;
     // A source that does not declare exactly-once may never give an offset, so its transactions cannot wait for one.
     this.needsOffset = plugin.exactlyOnce?.(context.config) ?? false;
   }
@@ -227,9 +235,18 @@ export class TransactionalCommits implements Commits {
 
   after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined {
     this.pending.add(item);
-    this.isAtBoundary = this.endsAtBoundary(item);
+    this.isAtBoundary = this.endsAtBoundary(item) || (endsBatch && this.isOverdue());
     this.canCommit = this.isAtBoundary && (endsBatch || this.hasConnectorBoundaries);
     return this.isDue && this.canCommit ? this.commit() : undefined;
+  }
+
+  /** Kafka would abort a transaction that is open for too long, and the source would never get past those records. */
+  private isOverdue(): boolean {
+    if (performance.now() - this.begunMs < this.openMsMax) return false;
+    this.task.connector.scope.log.warn(
+      "The source has given no offset for half of producer.override.transaction.timeout.ms, so a restart before the next one repeats records.",
+    );
+    return true;
   }
 
   private endsAtBoundary(item: SourceItem): boolean {
@@ -259,6 +276,7 @@ export class TransactionalCommits implements Commits {
     assert(this.state === "closed", "a transaction of a source begins before the previous one has ended");
     await this.producer.beginTransaction();
     this.state = "open";
+    this.begunMs = performance.now();
     this.isDue = false;
     const leftMs = Math.max(0, this.committedMs + this.intervalMs - performance.now());
     this.timer = setTimeout(() => {

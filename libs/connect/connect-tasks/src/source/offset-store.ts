@@ -4,7 +4,7 @@
 import { type ClientOptions, createAdmin, createProducer, type OutgoingRecord } from "@moldau/client";
 import { formatJson, isStruct, OffsetState, parseJson, type Position, type Value } from "@moldau/connect";
 import type { ConnectorOffset } from "../api";
-import { type Connector, isExactlyOnce } from "../connector/connector";
+import type { Connector } from "../connector/connector";
 import { messageOf } from "../connector/failures";
 import { ensureTopic, partitionsOf, rangesOf, readRanges } from "../connector/topics";
 
@@ -58,7 +58,7 @@ export class OffsetStore {
     const { client, offsetsTopic } = scope.worker;
     this.shared = { topic: offsetsTopic, reader: client, writer: client };
     // A transaction cannot span two clusters.
-    const isElsewhere = isExactlyOnce(scope) && clients.producer.bootstrap.join() !== client.bootstrap.join();
+    const isElsewhere = scope.isExactlyOnce && clients.producer.bootstrap.join() !== client.bootstrap.join();
     const topic = common["offsets.storage.topic"] || (isElsewhere ? offsetsTopic : undefined);
     if (topic !== undefined) this.own = { topic, reader: clients.consumer, writer: clients.producer };
   }

@@ -5,7 +5,7 @@ import { setImmediate } from "node:timers/promises";
 import type { Position, SourceConnector, SourceContext, SourceItem } from "@moldau/connect";
 import { CaptureTask } from "../capture/capture-task";
 import { plainTopics } from "../capture/topic-difference";
-import { type Connector, isExactlyOnce } from "../connector/connector";
+import type { Connector } from "../connector/connector";
 import { BadRecord, messageOf, placeOfSource, type Step } from "../connector/failures";
 import type { Task } from "../connector/task";
 import { briefly, type Scope } from "../thread/scope";
@@ -39,7 +39,7 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     for (const each of offsets)
       if (!isState(each)) for (const listener of listeners) listener(each.offset!, each.partition);
   };
-  const commits = new (isExactlyOnce(scope) ? TransactionalCommits : PeriodicCommits)(task, store, onCommitted);
+  const commits = new (scope.isExactlyOnce ? TransactionalCommits : PeriodicCommits)(task, store, onCommitted);
   await store.createTopic();
   await commits.start();
   await store.load();
@@ -62,7 +62,7 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     reportTables: (current) => void (task.tables = () => (capture?.isStarting ? undefined : current())),
     compareTable: (name) => compareInTask(task.connector, name, () => stored),
     tableTopics: capture ?? plainTopics(task.connector, { stored: () => stored, flush: () => commits.flush() }),
-    isExactlyOnce: isExactlyOnce(scope),
+    isExactlyOnce: scope.isExactlyOnce,
     offset: (partition = {}) => store.get(partition),
     onCommitted: (listener) => void listeners.push(listener),
     sleep: (ms) => scope.sleep(ms),

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import type { Worker } from "node:worker_threads";
+import type { Properties } from "@moldau/connect";
 import type { RecordSpans } from "@moldau/telemetry";
 import { startThread } from "@moldau/threads";
 import type { FromThread, Job, JobEvent, JobName, Outcome, Request, ResultOf, ThreadData, ToThread } from "../messages";
@@ -13,6 +14,7 @@ export interface JobListener {
 export interface ThreadOptions {
   readonly data: ThreadData;
   readonly spans?: RecordSpans;
+  isExactlyOnce(properties: Properties): boolean;
   token?(): string | Promise<string>;
 }
 
@@ -45,7 +47,7 @@ export class Thread {
     return new Promise((resolve) => {
       this.running = { listener, settle: (outcome) => resolve(outcome as Outcome<ResultOf<N>>) };
       this.worker.ref();
-      this.send({ type: "job", job });
+      this.send({ type: "job", job, isExactlyOnce: this.options.isExactlyOnce(job.properties) });
     });
   }
 

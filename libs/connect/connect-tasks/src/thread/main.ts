@@ -2,7 +2,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { failureOf } from "../connector/failures";
 import { runJob } from "../jobs/run-job";
-import type { FromThread, Job, Request, ThreadData, ToThread } from "../messages";
+import type { FromThread, Request, ThreadData, ToThread } from "../messages";
 import { redactor } from "../secrets";
 import { createAccess } from "./access";
 import { loadPlugins } from "./plugins";
@@ -37,9 +37,10 @@ const services: ThreadServices = {
   confirmOwnership: async () => void (await request("ownership")),
 };
 
-async function run(job: Job): Promise<void> {
+async function run({ job, isExactlyOnce }: Extract<ToThread, { type: "job" }>): Promise<void> {
   // What an ended job logs must not be mistaken for the next job's, whose secrets are different.
   const own: Scope = new Scope(services, (event) => (scope === own ? post(event) : undefined), redactor(job.secrets));
+  own.isExactlyOnce = isExactlyOnce;
   scope = own;
   try {
     post({ type: "done", result: await runJob(job, own).finally(() => own.close()) });
@@ -51,7 +52,7 @@ async function run(job: Job): Promise<void> {
 port.on("message", (message: ToThread) => {
   switch (message.type) {
     case "job":
-      return void run(message.job);
+      return void run(message);
     case "pause":
       return scope?.setPaused(message.isPaused);
     case "watch":

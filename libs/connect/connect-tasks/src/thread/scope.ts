@@ -30,6 +30,8 @@ export class Scope {
   };
   readonly spans = { isWatched: false, add: (span: FinishedSpan) => this.emit({ type: "span", span }) };
   isPaused = false;
+  /** Whether the connector, if it is a source, writes in transactions. */
+  isExactlyOnce = false;
   /** Works like `signal.aborted`, but cheap enough for each record. */
   isStopping = false;
   /** A source has written records after its last offset, which a restart would write again. */

@@ -84,7 +84,11 @@ export class ConnectorSupervisor {
         this.services.log("info", `the connector ${this.name} has new task configurations: tasks=${tasks.length}`);
         return write(taskRecords(this.name, tasks, connector.tasks.length, secretKeys));
       }
-      if (connector.needsFencing && this.services.runtime.isExactlyOnce && plugin?.kind === "source") {
+      if (
+        connector.needsFencing &&
+        this.services.runtime.isExactlyOnce(connector.config) &&
+        plugin?.kind === "source"
+      ) {
         await this.fence(connector);
         await write([taskCountRecord(this.name, tasks.length)]);
       }

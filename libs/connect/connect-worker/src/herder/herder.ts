@@ -57,6 +57,7 @@ export class Herder implements Services {
       configTopic,
       offsetsTopic: settings.topics.offsets.name,
       properties: settings.runtimeProperties,
+      isExactlyOnceByDefault: () => this.store.config.isExactlyOnceByDefault,
       tracing: settings.tracing,
       log: this.loggers.create("moldau.connect.tasks"),
     });

@@ -106,7 +106,7 @@ export class LocalTask {
     // its predecessors are not fenced yet. In each case, a change of the configurations causes another attempt.
     const connector = this.connectorIfAssigned();
     if (connector?.taskGeneration !== generation || "task.class" in config) return;
-    if (connector.needsFencing && runtime.isExactlyOnce && plugin?.kind === "source") return;
+    if (connector.needsFencing && runtime.isExactlyOnce(connector.config) && plugin?.kind === "source") return;
 
     const isPaused = connector.targetState !== "STARTED";
     assert(this.running === undefined, "a task starts while its former instance runs");

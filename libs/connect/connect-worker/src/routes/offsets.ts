@@ -51,7 +51,7 @@ function modify(call: Call, verb: string, apply: (config: ResolvedConfig) => Pro
     await whenTasksHaveStopped(herder, name);
     const resolved = herder.resolve(config);
     const unfenced = herder.store.config.unfencedTaskCount(name);
-    if (unfenced > 0 && herder.runtime.isExactlyOnce && (await pluginOf(herder, config))?.kind === "source") {
+    if (unfenced > 0 && herder.runtime.isExactlyOnce(config) && (await pluginOf(herder, config))?.kind === "source") {
       await herder.runtime.fence(resolved, unfenced);
       await write([taskCountRecord(name, 0)]);
     }

@@ -76,6 +76,7 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
   };
   // The runtime reads these keys again, and reports their warnings.
   readRuntimeConfig(runtimeProperties);
+  const exactlyOnceSupport = runtimeProperties["exactly.once.source.support"]?.trim();
   const config: WorkerConfig = {
     client: { ...cluster, clientId: keys["client.id"] },
     groupId: keys["group.id"],
@@ -86,7 +87,7 @@ export async function readSettings(sources: WorkerSources): Promise<{ config: Wo
     shutdownTimeoutMs:
       properties.declared(shutdownKeys).get("task.shutdown.graceful.timeout.ms") ?? SHUTDOWN_TIMEOUT_MS,
     reconfigurationIntervalMs: keys["task.reconfiguration.interval.ms"],
-    isExactlyOnce: /^(?:preparing|enabled)$/i.test(runtimeProperties["exactly.once.source.support"] ?? ""),
+    isExactlyOnce: exactlyOnceSupport ? exactlyOnceSupport.toLowerCase() !== "disabled" : undefined,
     tracksTopics: keys["topic.tracking.enable"],
     allowsTopicReset: keys["topic.tracking.allow.reset"],
     servesLoggers: keys["admin.listeners"] === undefined,

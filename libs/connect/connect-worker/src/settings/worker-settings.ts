@@ -17,7 +17,7 @@ export interface WorkerConfig extends Pick<ServiceTelemetry, "tracing" | "standa
   readonly shutdownTimeoutMs: number;
   readonly reconfigurationIntervalMs: number;
   /** Whether the leader writes to the config topic in transactions. */
-  readonly isExactlyOnce: boolean;
+  readonly isExactlyOnce: boolean | undefined;
   readonly tracksTopics: boolean;
   readonly allowsTopicReset: boolean;
   readonly servesLoggers: boolean;

@@ -67,6 +67,12 @@ export function taskCountRecord(name: string, count: number): StoredRecord {
   return record(ConfigKey.taskCount + name, { "task-count": count });
 }
 
+/**
+ * The name in the first record of a group that is exactly-once by default. It is the task count of a connector that cannot
+ * exist, because all workers and brokers, also Kafka's and earlier ones, accept such a record.
+ */
+export const EXACTLY_ONCE_MARK = "";
+
 export function restartRecord({ connector, includeTasks, onlyFailed }: RestartRequest): StoredRecord {
   return record(ConfigKey.restart + connector, { "include-tasks": includeTasks, "only-failed": onlyFailed });
 }

@@ -1,6 +1,6 @@
 import type { Properties } from "@moldau/connect";
 import type { StoredRecord } from "@moldau/services-kit";
-import { ConfigKey, type RestartRequest, type TargetState, targetStates } from "./config-records";
+import { ConfigKey, EXACTLY_ONCE_MARK, type RestartRequest, type TargetState, targetStates } from "./config-records";
 import { parseTaskId, type TaskId, taskIdOf } from "./task-id";
 
 export interface StoredConnector {
@@ -32,6 +32,8 @@ type Fields = Readonly<Record<string, unknown>>;
 export class ConfigState {
   /** Changes whenever a task is added or removed. */
   taskSetVersion = 0;
+  /** Whether the topic has had no record. */
+  isNew = true;
   private readonly stored = new Map<string, StoredConnector>();
   // These records can precede their connector's, after compaction or for an initial state (KIP-980).
   private readonly targetStates = new Map<string, TargetState>();
@@ -40,6 +42,11 @@ export class ConfigState {
 
   get connectors(): ReadonlyMap<string, StoredConnector> {
     return this.stored;
+  }
+
+  /** An existing group may lack the permissions for transactions, or have workers that do not fence, so only a new one is. */
+  get isExactlyOnceByDefault(): boolean {
+    return this.isNew || this.taskCounts.has(EXACTLY_ONCE_MARK);
   }
 
   taskIds(): TaskId[] {
@@ -58,6 +65,7 @@ export class ConfigState {
 
   /** Ignores unknown keys, such as Kafka's `session-key`. @throws if the value is malformed, and then changes nothing */
   apply({ key, value }: StoredRecord, offset: number): ConfigEvent | undefined {
+    this.isNew = false;
     const prefix = Object.values(ConfigKey).find((each) => key.startsWith(each));
     if (prefix === undefined) return undefined;
     const name = key.slice(prefix.length);

@@ -70,3 +70,16 @@ it("uses no incomplete set of tasks, and none of a deleted connector", () => {
 it("does not quote a malformed record", () => {
   expect(() => stateOf([{ key: "connector-c", value: '{"password": s3cret' }])).toThrow(/^the value is not JSON$/);
 });
+
+it("a group is exactly-once by default only if its first write had the mark", () => {
+  const isExactlyOnceAfter = (...keys: string[]) => {
+    const state = new ConfigState();
+    for (const key of keys) state.apply({ key, value: '{"task-count":0,"properties":{}}' }, 0);
+    return state.isExactlyOnceByDefault;
+  };
+  expect([isExactlyOnceAfter(), isExactlyOnceAfter("tasks-fencing-", "connector-a")]).toEqual([true, true]);
+  expect([isExactlyOnceAfter("session-key"), isExactlyOnceAfter("connector-a", "tasks-fencing-a")]).toEqual([
+    false,
+    false,
+  ]);
+});

@@ -1,9 +1,10 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { timerMs } from "@moldau/base";
+import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import { type Admin, createAdmin, createTransactionalProducer, type TransactionalProducer } from "@moldau/client";
-import { CompactedTopic, Condition, ensureCompactedTopic, type StoredRecord } from "@moldau/services-kit";
+import { CompactedTopic, Condition, ensureCompactedTopic, HttpError, type StoredRecord } from "@moldau/services-kit";
 import type { Logger } from "../loggers";
 import type { WorkerSettings } from "../settings/worker-settings";
+import { EXACTLY_ONCE_MARK, taskCountRecord } from "./config-records";
 import { type ConfigEvent, ConfigState } from "./config-state";
 import { StatusState } from "./status-state";
 
@@ -36,6 +37,10 @@ export class WorkerStore {
     private readonly log: Logger,
   ) {
     this.admin = createAdmin(settings.client);
+  }
+
+  private get isTransactional(): boolean {
+    return this.settings.isExactlyOnce ?? this.config.isExactlyOnceByDefault;
   }
 
   async exists(): Promise<boolean> {
@@ -83,8 +88,9 @@ export class WorkerStore {
   }
 
   /** Resolves when the state includes the records. Only the leader may call it. */
-  async writeConfigs(records: readonly StoredRecord[]): Promise<void> {
-    if (!this.settings.isExactlyOnce) return this.configTopic!.append(records);
+  async writeConfigs(given: readonly StoredRecord[]): Promise<void> {
+    if (!this.isTransactional) return this.configTopic!.append(given);
+    const records = this.config.isNew ? [taskCountRecord(EXACTLY_ONCE_MARK, 0), ...given] : given;
     const topic = this.settings.topics.config.name;
     await this.withFencingProducer((producer) =>
       producer.transaction((transaction) => transaction.sendAll(records.map((record) => ({ topic, ...record })))),
@@ -94,7 +100,9 @@ export class WorkerStore {
 
   /** Prepares a new leader. With exactly-once sources, it also prevents writes of earlier leaders (KIP-618). */
   async takeOver(): Promise<void> {
-    if (this.settings.isExactlyOnce) {
+    // An earlier leader may have written the first records.
+    if (this.config.isNew) await this.readConfigs();
+    if (this.isTransactional) {
       await this.withFencingProducer(() => this.closeFencingProducer());
       await this.withFencingProducer((producer) => producer.initTransactions());
     }
@@ -122,7 +130,13 @@ export class WorkerStore {
       return use(this.fencingProducer);
     });
     this.lastTransaction = result.catch(() => this.closeFencingProducer());
-    return result;
+    return result.catch((cause: unknown) => {
+      if (!hasCode(cause, KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)) throw cause;
+      throw new HttpError(
+        500,
+        `Exactly-once sources need transactions. Grant the worker Write on the transactional id connect-cluster-${groupId} and on the prefix ${groupId}-, or set exactly.once.source.support=disabled.`,
+      );
+    });
   }
 
   private async closeFencingProducer(): Promise<void> {
