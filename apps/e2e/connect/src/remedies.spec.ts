@@ -1,5 +1,8 @@
 // Each case provokes an error or a rejection, applies the settings that its message advises, and expects the connector to work.
+import { once } from "node:events";
 import { globSync, mkdirSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import type { Properties } from "@moldau/connect";
 import { commonKeys, runtimeKeys, type TaskRuntime } from "@moldau/connect-tasks";
@@ -94,17 +97,24 @@ test("a stored connector with such a key still runs", async () => {
 });
 
 test("a connector with a registry URL of its own does not get the worker's credentials", async () => {
+  const requests: [path: string | undefined, hasCredentials: boolean][] = [];
+  await using registry = createServer(({ url, headers }, response) => {
+    requests.push([url!.split("/")[1], "authorization" in headers]);
+    response.end("[]");
+  });
+  await once(registry.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(registry.address() as AddressInfo).port}`;
   const worker = fixture.runtime({
     "value.converter": "AvroConverter",
-    "value.converter.schema.registry.url": "http://127.0.0.1:1",
-    "value.converter.schema.registry.ssl.keystore.location": join(folder, "missing.p12"),
+    "value.converter.schema.registry.url": `${url}/worker`,
+    "value.converter.basic.auth.user.info": "worker:secret",
   });
-  const errorsWith = async (keys: Properties) =>
-    (await worker.validate({ properties: counter(keys) }, { connect: false })).errors;
-  expect(await errorsWith({ "value.converter.normalize.schemas": "true" })).toEqual([
-    expect.stringContaining("missing.p12"),
+  await worker.validate({ properties: counter({ "value.converter.normalize.schemas": "true" }) });
+  await worker.validate({ properties: counter({ "value.converter.schema.registry.url": `${url}/own` }) });
+  expect(requests).toEqual([
+    ["worker", true],
+    ["own", false],
   ]);
-  expect(await errorsWith({ "value.converter.schema.registry.url": "http://127.0.0.1:2" })).toEqual([]);
 });
 
 test("each setting that a message of Connect advises exists, and accepts the advised value", async () => {

@@ -313,7 +313,7 @@ describe("a sink", () => {
     const { task } = fixture.start(runtime, { ...properties, reject: "4,1,2,3,13" });
     await eventually(async () => expect(await committed("rows")).toBe(7));
     await task.stop();
-    await fixture.admin.deleteRecords([{ topic: "rows", partition: 0, offset: 2 }]);
+    await fixture.admin.deleteRecords([{ topic: "rows", partition: 0, beforeOffset: 2 }]);
     expect(await runtime.replay({ properties })).toEqual({ replayed: 2, failed: 1, superseded: 2 });
     expect(fixture.lines(properties.file!)).toEqual([5, 11, 2, 13]);
     const last = headersOf((await fixture.read("rows.dead")).at(-1)!);

@@ -41,7 +41,7 @@ export function openIncidents(
  * `set KEY` for a boolean, and `… and KEY=VALUE`. Each element is one alternative.
  */
 export function advisedSettings(message: string): Record<string, string>[] {
-  const setting = String.raw`([a-z]+(?:\.[a-z]+)+)(?:(?:=| to )(\w+))?`;
+  const setting = String.raw`([a-z]+(?:\.\w+)+)(?:(?:=| to )(\w+(?:[.-]\w+)*))?`;
   const advice = new RegExp(String.raw`(?:\b[Ss]et |, or (?=\S+=))${setting}(?: and (?=\S+=)${setting})?`, "g");
   return Array.from(message.matchAll(advice), ([, key, value = "true", otherKey, otherValue]) => ({
     [key!]: value,

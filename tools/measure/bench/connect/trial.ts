@@ -56,6 +56,8 @@ export class Trial {
       "key.converter.schemas.enable": setup.hasSchemas,
       "value.converter.schemas.enable": setup.hasSchemas,
       "producer.batch.size": BATCH_BYTES,
+      // This is the default of Debezium's worker.
+      "exactly.once.source.support": "disabled",
     };
     const options = { bootstrap: setup.bootstrap.join(), properties };
     const launchedMs = performance.now();

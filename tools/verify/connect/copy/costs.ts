@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { createAdmin } from "@moldau/client";
 import { eventually, until } from "@moldau/e2e-support";
+import { readCommitted } from "../../sql/deployment/read-committed";
 import { type Database, database, moldau, type Site, WAIT } from "./site";
 
 const ROWS = 3000;
@@ -70,8 +71,7 @@ export function costTests(site: Site): void {
     for (const table of ["t", "u"]) await untilEqual(from, to, `SELECT * FROM ${table} ORDER BY id`);
     await copy(0, from.url, to.url);
     await using admin = createAdmin({ bootstrap: site.cluster.bootstrap });
-    const ends = await admin.listOffsets([{ topic: "bulk-to-loaded.public.t", partition: 0 }], "latest");
-    assert.deepEqual([...ends.values()], [600]);
+    assert.equal((await readCommitted(admin, "bulk-to-loaded.public.t")).length, 600);
     await remove("bulk-to-loaded");
   });
 
@@ -84,9 +84,8 @@ export function costTests(site: Site): void {
       INSERT INTO notes SELECT 'n', seq, seq FROM seq_1_to_${ROWS}`);
     await moldau(0, "capture", "create", "family", from.url, "--format", "json", "--url", site.url);
     await using admin = createAdmin({ bootstrap: site.cluster.bootstrap });
-    const notes = { topic: "family.family.notes", partition: 0 };
     const hasSettledAfter = (records: number) => async () =>
-      [...(await admin.listOffsets([notes], "latest")).values()][0]! > records &&
+      (await readCommitted(admin, "family.family.notes")).length > records &&
       Object.values(await site.statesOf("family")).every((state) => state === "IN_SYNC");
     // The first change makes the capture read the server's collations.
     await from.query("INSERT INTO notes VALUES ('first', 1, NULL)");

@@ -63,7 +63,8 @@ async function compareWorkers(): Promise<void> {
   const startMoldau = (group: string) =>
     startMoldauWorker({
       bootstrap,
-      properties: { "group.id": group, "connector.allowed.paths": folder },
+      // Kafka's worker has no transactions by default, and their markers would shift the offsets of the sink.
+      properties: { "group.id": group, "connector.allowed.paths": folder, "exactly.once.source.support": "disabled" },
     }).then(kept);
   try {
     const [kafka, moldau] = await Promise.all([startKafka(), startMoldau("own-moldau")]);

@@ -19,7 +19,7 @@ export async function startSite({ isExactlyOnce }: { isExactlyOnce: boolean }) {
   const data = mkdtempSync(join(tmpdir(), "moldau-life-"));
   const args = ["--connect-port", `${connectPort}`, "--registry-port", `${registryPort}`, "--no-sql", "--no-rest"];
   const workerKeys = join(data, "worker.properties");
-  writeFileSync(workerKeys, isExactlyOnce ? "exactly.once.source.support=enabled" : "");
+  writeFileSync(workerKeys, isExactlyOnce ? "" : "exactly.once.source.support=disabled");
   args.push("--connect-config", workerKeys);
   const start = () => startLocalCluster({ args, port, data: join(data, "cluster"), config: CONFIG });
   let cluster = await start();
