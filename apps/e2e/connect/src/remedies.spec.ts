@@ -66,6 +66,13 @@ test("a mask that does not match is rejected, and fails its task even if errors 
   await expectOutput({ ...sink, ...optional }, () => readFileSync(sink.file, "utf8"), '{"n":0}\n');
 });
 
+test("a sink's own rule is checked with the latest records", async () => {
+  await fixture.send("ruled", [1, ...Array<string>(9).fill('{"card":1}')]);
+  const sink = fileSink("ruled", { ...PLAIN, "connector.class": "Lines" });
+  expect(await errorsOf({ ...sink, "hide.field": "card" })).toEqual([]);
+  expect(await errorsOf({ ...sink, "hide.field": "crad" })).toEqual(["There is no field crad."]);
+});
+
 test("a tombstone in a directory sink", async () => {
   const directory = join(folder, "lake");
   mkdirSync(directory);

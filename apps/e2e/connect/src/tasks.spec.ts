@@ -155,6 +155,15 @@ describe("a source", () => {
     expect(await fixture.numbers("keyed")).toEqual([1]);
   });
 
+  test.concurrent("in a new group, commits records without an offset before Kafka would abort them", async () => {
+    const endless = { count: "1000000", "offset.every": "1000000", "pause.ms": "100" };
+    const properties = source("keyless", { ...endless, "producer.override.transaction.timeout.ms": "6000" });
+    const { task } = fixture.start(fixture.runtime({}, undefined, { isNewGroup: true }), properties);
+    await eventually(async () => expect(await fixture.numbers("keyless")).toContain(0));
+    await task.stop();
+    expect(fixture.logs).toContainEqual(expect.stringMatching(/keyless.*has given no offset/));
+  });
+
   test.concurrent("delivers exactly once, although its thread ends between two offsets", async () => {
     const exact = fixture.runtime({ "exactly.once.source.support": "enabled" });
     const properties = source("once", { count: "12", "offset.every": "4", "fault.at": "6", ...fault("once", "exit") });
@@ -318,6 +327,21 @@ describe("a sink", () => {
     expect(fixture.lines(properties.file!)).toEqual([5, 11, 2, 13]);
     const last = headersOf((await fixture.read("rows.dead")).at(-1)!);
     expect(last).toMatchObject({ offset: "0", "exception.message": expect.stringContaining("are gone") });
+  });
+
+  test.concurrent("a replay writes a record again that has arrived while it wrote the letter", async () => {
+    const properties = sink("raced", { ...tolerant("raced"), "rows.by.last.digit": "true" });
+    await fixture.send("raced", [1]);
+    const { task } = fixture.start(runtime, { ...properties, reject: "1" });
+    await eventually(async () => expect(await committed("raced")).toBe(1));
+    await task.stop();
+    writeFileSync(`${properties.file}.down`, "");
+    const replaying = runtime.replay({ properties });
+    await eventually(() => expect(fixture.logs).toContainEqual(expect.stringMatching(/raced.*disk is full/)));
+    await fixture.send("raced", [2, 11]);
+    rmSync(`${properties.file}.down`);
+    await replaying;
+    expect(fixture.lines(properties.file!)).toEqual([1, 11]);
   });
 
   test.concurrent("without tolerance, stops exactly at the bad record, which the offsets API can skip", async () => {

@@ -42,10 +42,11 @@ export class Fixture {
     return { bootstrap: [this.cluster.bootstrap].flat() };
   }
 
-  runtime(properties: Properties = {}, tracing?: ServiceTracing): TaskRuntime {
+  runtime(properties: Properties = {}, tracing?: ServiceTracing, { isNewGroup = false } = {}): TaskRuntime {
     const runtime = createTaskRuntime({
       client: this.client,
       tracing,
+      isExactlyOnceByDefault: () => isNewGroup,
       groupId: "workers",
       offsetsTopic: "offsets",
       log: (level, message) => this.logs.push(`${level} ${message}`),

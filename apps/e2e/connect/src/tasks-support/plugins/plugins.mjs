@@ -33,6 +33,7 @@ export const counter = defineSource({
     count: { type: "int", default: 10 },
     password: { type: "password" },
     "large.at": { type: "int" },
+    "pause.ms": { type: "int" },
     "barrier.at": { type: "int" },
     stays: { type: "boolean", documentation: "The source does not return after its last record." },
     "offset.every": { type: "int", default: 1 },
@@ -55,6 +56,7 @@ export const counter = defineSource({
         await sleep(300);
         faults[config.fault]();
       }
+      if (config["pause.ms"]) await sleep(config["pause.ms"]);
       if (n === config["barrier.at"])
         yield { sourcePartition: { db: "d", table: "t" }, sourceOffset: { next: n }, isBarrier: true };
       yield {
@@ -78,9 +80,16 @@ export const lines = defineSink({
     "hold.from": { type: "int", documentation: "Records from this offset on are accepted, but never confirmed." },
     "start.at": { type: "int" },
     "rows.by.last.digit": { type: "boolean" },
+    "hide.field": { type: "string" },
     "put.ms": { type: "int", documentation: "Each record is a batch, and takes this long." },
     "block.ms": { type: "int", documentation: "Each record is a batch, and blocks the thread for this long." },
   },
+  ruleCheck: ({ config: { "hide.field": field } }) =>
+    field === undefined
+      ? undefined
+      : ({ value }) => {
+          if (!(field in value)) throw new ConfigError(`There is no field ${field}.`, { key: "hide.field" });
+        },
   start({ config }) {
     const holds = config["hold.from"] !== undefined;
     const confirmed = new Map();
