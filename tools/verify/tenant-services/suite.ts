@@ -330,8 +330,9 @@ describeUnless(!findChromium() && "chromium is not on PATH")("the console", () =
     await producer.send({ topic: "log", value: "stored" });
     await eventually(async () => {
       const { usage } = (await root.describeTenant("shop"))!;
+      // The transactional ids are those of the Connect worker and of its source.
       assert(
-        usage?.storedBytes && usage.connections && usage.groups && usage.transactionalIds === 0,
+        usage?.storedBytes && usage.connections && usage.groups && usage.transactionalIds === 2,
         JSON.stringify(usage),
       );
     });
@@ -340,7 +341,7 @@ describeUnless(!findChromium() && "chromium is not on PATH")("the console", () =
       "--max-partitions": `${usage!.partitions} 901`,
       "--max-stored-bytes": "[1-9][\\d.]* \\w*B 1 GiB",
       "--max-groups": `${usage!.groups} 902`,
-      "--max-transactional-ids": "0 903",
+      "--max-transactional-ids": "2 903",
       "--max-users": "2 904",
       "--max-acls": "0 905",
       "--max-connections": "[1-9]\\d* 906",

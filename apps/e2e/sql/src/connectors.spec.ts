@@ -17,7 +17,7 @@ afterAll(() => cluster.stop());
 const CREATE = `CREATE SOURCE CONNECTOR IF NOT EXISTS \`my/users\` WITH ( \\
   'connector.class' = 'DatagenConnector', "kafka.topic" = 'users', 'quickstart' = 'users', 'iterations' = 3,
   'value.converter' = 'org.apache.kafka.connect.json.JsonConverter', 'value.converter.schemas.enable' = false,
-  'some.password' = 'hunter2');`;
+  'consumer.override.ssl.key.password' = 'hunter2');`;
 
 it("creates, lists, describes and drops a connector", async () => {
   const created = await sql.send(CREATE);
