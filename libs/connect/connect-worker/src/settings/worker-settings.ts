@@ -16,7 +16,7 @@ export interface WorkerConfig extends Pick<ServiceTelemetry, "tracing" | "standa
   readonly rebalanceDelayMs: number;
   readonly shutdownTimeoutMs: number;
   readonly reconfigurationIntervalMs: number;
-  /** Whether the leader writes to the config topic in transactions. */
+  /** Whether the leader writes to the config topic in transactions. If it is undefined, that topic decides. */
   readonly isExactlyOnce: boolean | undefined;
   readonly tracksTopics: boolean;
   readonly allowsTopicReset: boolean;
