@@ -246,3 +246,39 @@ it("sends a notice for a view that is out of date, and tells a prepared statemen
   await expect(client.query(prepared)).rejects.toMatchObject({ code: "0A000", routine: "RevalidateCachedQuery" });
   await sql.run("DROP VIEW shares;");
 });
+
+describe("definitions of views", () => {
+  const views = async () => (await rows("SELECT viewname FROM pg_views WHERE schemaname = 'marts' ORDER BY 1")).flat();
+
+  it("take effect at COMMIT, in the schema of the search path", async () => {
+    await client.query("BEGIN; CREATE VIEW marts.lost AS SELECT id FROM customers");
+    await expect(client.query("SELECT * FROM marts.lost")).rejects.toMatchObject({ code: "55000" });
+    await client.query(`ROLLBACK; BEGIN; SET LOCAL search_path = marts, public;
+      CREATE VIEW draft AS SELECT id, name FROM shop.public.customers WHERE id = 1; ALTER VIEW draft RENAME TO customers;
+      SAVEPOINT s; CREATE VIEW lost AS SELECT id FROM public.customers; ROLLBACK TO s; COMMIT;
+      CREATE VIEW marts.names AS SELECT id, upper(name) AS name FROM marts.customers`);
+    expect(await views()).toEqual(["customers", "names"]);
+    await eventually(async () => expect(await rows("SELECT name FROM marts.names")).toEqual([["ADA"]]));
+  });
+
+  it.each([
+    ["CREATE VIEW marts.names AS SELECT id FROM customers", "42P07"],
+    ["CREATE VIEW marts.other AS SELECT nme FROM customers", "42703"],
+    ["CREATE TABLE marts.copy AS SELECT * FROM customers", "0A000"],
+    ["DROP TABLE customers", "42809"],
+    ["DROP VIEW marts.customers", "2BP01"],
+    ["BEGIN READ ONLY; DROP VIEW marts.names", "25006"],
+  ])("rejects %s", async (text, code) => {
+    await expect(client.query(text)).rejects.toMatchObject({ code });
+    await client.query("ROLLBACK");
+  });
+
+  it("keep the readers of a renamed view, and drop them with CASCADE", async () => {
+    await client.query("ALTER VIEW marts.customers RENAME TO people");
+    expect(await views()).toEqual(["names", "people"]);
+    await client.query("CREATE OR REPLACE VIEW marts.people AS SELECT id, name FROM customers WHERE id = 2");
+    await eventually(async () => expect(await rows("SELECT name FROM marts.names")).toEqual([["BOB"]]));
+    await client.query("DROP VIEW marts.people CASCADE");
+    expect(await views()).toEqual([]);
+  });
+});

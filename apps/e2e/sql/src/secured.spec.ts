@@ -135,6 +135,7 @@ it("serves PostgreSQL's clients with TLS, the cluster's users and their ACLs", a
   expect(await query({ user: "bob" }, "SELECT attname FROM pg_attribute")).toEqual([]);
   expect(await query({ user: "bob" }, join)).toBe("42501");
   expect(await query({ user: "alice" }, "SELECT (SELECT max(amount) FROM salaries)")).toBe("42501");
+  expect(await query({ user: "alice" }, "CREATE VIEW leak AS SELECT * FROM salaries")).toBe("42501");
   expect(await query({ user: "alice", password: tokenOfAlice(3600) }, join)).toHaveLength(4);
   expect(await query({ user: "alice", password: "wrong" }, join)).toBe("28P01");
   expect(await query({ user: "alice", ssl: false }, join)).toBe("28000");

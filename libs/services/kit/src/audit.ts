@@ -9,7 +9,7 @@ const DENIALS_MAX = 60;
 const PATH_LENGTH_MAX = 250;
 
 interface Change {
-  readonly request: Pick<IncomingMessage, "socket">;
+  readonly request: { readonly socket: Pick<IncomingMessage["socket"], "remoteAddress"> };
   /** Undefined if callers do not authenticate. */
   readonly principal: string | undefined;
   /** The method and the route. A body may contain secrets, and is never recorded. */

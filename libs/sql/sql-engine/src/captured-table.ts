@@ -5,6 +5,7 @@
 import { commitsTopicsFor } from "@moldau/extensions";
 import {
   charLengthOf,
+  columnReader,
   type ConnectRow,
   cutsTimes,
   indexOfField,
@@ -70,7 +71,7 @@ export async function capturedColumns(
   capture: Capture,
   declared: readonly Column[],
   session: Session,
-): Promise<{ columns: Column[]; keySinceMs: number | undefined }> {
+): Promise<{ columns: Column[]; keySinceMs: number | undefined; database: string | undefined }> {
   const { topic, kind } = capture;
   const { topics } = session.ports;
   const ends = (await topics.describe(topic))
@@ -131,7 +132,24 @@ export async function capturedColumns(
   if (value) warnOfTypes(columns, { ...value, isTyped: value.isTyped || declaredValues.length > 0 }, session);
   if (value && kind === "TABLE" && !isOfCapture) warnOfLateColumns(topic, value, session);
   const hasOwnKeys = isOfCapture && capture.changeFormat?.name === "DEBEZIUM";
-  return { columns, keySinceMs: hasOwnKeys ? (samples.at(-1)?.timestampMs ?? 0) : undefined };
+  const keySinceMs = hasOwnKeys ? (samples.at(-1)?.timestampMs ?? 0) : undefined;
+  return { columns, keySinceMs, database: await databaseOf(capture, samples, session) };
+}
+
+/** Reads `source.db` of the latest change event. */
+async function databaseOf(capture: Capture, samples: readonly Sample[], session: Session): Promise<string | undefined> {
+  const sample = samples.findLast(({ value }) => value);
+  if (capture.changeFormat?.name !== "DEBEZIUM" || !sample) return undefined;
+  const fields = [{ name: "source", type: Types.struct([{ name: "db", type: Types.STRING }]) }];
+  const decoder = decoderOf({ ...capture, changeFormat: { name: "CONNECT" } }, "value", session.ports.registry, fields);
+  try {
+    const event = await decoder.decode(sample.value!, { isKey: false, headers: sample.headers });
+    const [source] = columnReader(fields, undefined)(event) ?? [];
+    return (source as readonly (string | null)[] | null | undefined)?.[0] ?? undefined;
+  } catch (error) {
+    if (error instanceof ValueError) return undefined;
+    throw error;
+  }
 }
 
 async function hasCommitsTopic(topic: string, { ports }: Session): Promise<boolean> {

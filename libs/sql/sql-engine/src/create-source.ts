@@ -80,7 +80,7 @@ export async function draftSource(statement: CreateSource, text: string, session
 
   const shape = found ?? { partitions: requested.partitions!, replicas: requested.replicas ?? 1 };
   const parts = { name: name.text, kind, topic, ...shape, columns, keyFormat, valueFormat, readOnly, statement: text };
-  const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs };
+  const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs, database: captured!.database };
   const source = defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at);
   if (existing) {
     checkReplacement(existing, source, at);

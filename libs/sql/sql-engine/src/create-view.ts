@@ -26,22 +26,23 @@ import {
 } from "@moldau/sql";
 import { checkNoLoop, definitionOf } from "./create-query";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
-import { resolveSources } from "./infer-source";
+import { resolveView } from "./infer-source";
 import { contextOf, type Session } from "./session";
 import { lacksOrderOrSets } from "./update-view";
 
 /** Checks and plans CREATE VIEW without changing anything. The draft's `complete` creates the view's topic and schemas. */
-export async function draftView(statement: StatementOf<"createView">, text: string, session: Session): Promise<Draft> {
+export async function draftView(written: StatementOf<"createView">, text: string, session: Session): Promise<Draft> {
   const { catalog, ports, properties = {} } = session;
-  const { name } = statement;
+  const { name } = written;
   const { at } = name;
-  const { existing, skipped } = precedentOf(statement, session);
+  const { existing, skipped } = precedentOf(written, session);
   if (skipped) return skipped;
+  const { query, sources } = await resolveView(written.query, session);
+  const statement = { ...written, query };
   // The text is normalized, so that a repetition of the same definition can be recognized.
   const sorted = statement.properties.toSorted((a, b) => (a.name.text < b.name.text ? -1 : 1));
   const select = formatStatement({ ...statement, orReplace: false, ifNotExists: false, properties: sorted });
   const clause = new WithClause(statement);
-  const sources = await resolveSources(statement.query, session);
   if (existing) checkNoCycle(existing, sources, session, at);
   const plan = planView(statement, sources, contextOf(session, "standard"));
   const topic =

@@ -6,16 +6,20 @@ import { containsType, type FormatName, formatTraits, Types, ValueError } from "
 import {
   type Column,
   type DataFormat,
+  findRelation,
   FORMAT_NAMES,
+  formatRelationName,
   isSystemColumn,
   type Name,
   NO_SPAN,
   type Query,
+  type RelationName,
   type Source,
   sourceNamesOf,
   SqlError,
   unknownName,
   type ViewQuery,
+  withRelations,
 } from "@moldau/sql";
 import { type Ports, type Sample, subjectOf } from "./ports";
 import type { Role } from "./row-serde";
@@ -27,32 +31,65 @@ interface Inferred {
   readonly columns: readonly Column[];
 }
 
+type Lookup = Pick<Session, "catalog" | "ports">;
+
 /** The sources of FROM and of each JOIN. A name that the catalog lacks is a topic, whose case does not matter. */
-export async function resolveSources(
-  query: Query | ViewQuery,
-  { catalog, ports }: Pick<Session, "catalog" | "ports">,
-): Promise<Source[]> {
-  const resolve = async (name: Name) => {
-    const topics = await ports.topics.list();
-    const matches = topics.includes(name.text)
-      ? [name.text]
-      : topics.filter((topic) => topic.toUpperCase() === name.text);
-    if (matches.length > 1)
-      throw new SqlError(`Several topics have this name: ${matches.join(", ")}. Put one in backticks.`, name.at);
-    const source = matches[0] === undefined ? undefined : await inferSource(matches[0], ports);
-    if (!source) throw unknownName("Stream, table or topic", name, [...catalog.sources.keys(), ...topics]);
-    return { ...source, name: name.text };
-  };
+export async function resolveSources(query: Query, session: Lookup): Promise<Source[]> {
   const sources: Source[] = [];
-  for (const name of sourceNamesOf(query)) {
-    // In the standard dialect, "orders" is also the table ORDERS, unless a topic has that name.
-    const upper = query.kind === "viewQuery" ? catalog.sources.get(name.text.toUpperCase()) : undefined;
-    const declared =
-      catalog.sources.get(name.text) ?? (upper && !(await ports.topics.list()).includes(name.text) ? upper : undefined);
-    // A query in the standard dialect lists a declared source once, however often it names it.
-    if (!upper || !sources.includes(declared!)) sources.push(declared ?? (await resolve(name)));
-  }
+  for (const name of sourceNamesOf(query))
+    sources.push(session.catalog.sources.get(name.text) ?? (await topicNamed(name, session)));
   return sources;
+}
+
+/**
+ * Returns the distinct sources of a view's query, and the query with their exact names. That text is stored, so that it keeps its
+ * meaning whatever is declared later.
+ */
+export async function resolveView(
+  written: ViewQuery,
+  session: Lookup,
+): Promise<{ query: ViewQuery; sources: Source[] }> {
+  const found = new Map<string, Source>();
+  for (const name of sourceNamesOf(written))
+    found.set(
+      formatRelationName(name),
+      findRelation(name, session.catalog.sources) ?? (await undeclared(name, session)),
+    );
+  return {
+    query: withRelations(written, (name) => found.get(formatRelationName(name))!.name),
+    sources: [...new Map([...found.values()].map((source) => [source.name, source])).values()],
+  };
+}
+
+/** A name with a schema means a table, so it never reads the change events of one as a stream. */
+async function undeclared({ text, path, at }: RelationName, session: Lookup): Promise<Source> {
+  if (!path || (path.length === 2 && !text.includes("."))) return topicNamed({ text: path?.[1] ?? text, at }, session);
+  const source = await topicNamed({ text: path.join(".").toUpperCase(), at }, session);
+  const { topic } = source;
+  if (!hasChangeEvents(source)) return source;
+  throw new SqlError(
+    `The table ${path.join(".")} is not declared. Run CREATE TABLES FROM CAPTURE, or CREATE TABLE with CHANGE_FORMAT. To read its change events, write \`${topic}\`.`,
+    at,
+  );
+}
+
+/** With Connect's JSON schemas, the fields of an event are within `payload`. */
+function hasChangeEvents({ columns }: Source): boolean {
+  const payload = columns.find(({ name }) => name === "PAYLOAD")?.type;
+  const fields = payload?.kind === "STRUCT" ? payload.fields : columns;
+  return ["OP", "AFTER"].every((field) => fields.some(({ name }) => name === field));
+}
+
+async function topicNamed(name: Name, { catalog, ports }: Lookup): Promise<Source> {
+  const topics = await ports.topics.list();
+  const matches = topics.includes(name.text)
+    ? [name.text]
+    : topics.filter((topic) => topic.toUpperCase() === name.text);
+  if (matches.length > 1)
+    throw new SqlError(`Several topics have this name: ${matches.join(", ")}. Put one in backticks.`, name.at);
+  const source = matches[0] === undefined ? undefined : await inferSource(matches[0], ports);
+  if (!source) throw unknownName("Stream, table or topic", name, [...catalog.sources.keys(), ...topics]);
+  return { ...source, name: name.text };
 }
 
 /**

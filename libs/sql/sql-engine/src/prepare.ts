@@ -6,6 +6,7 @@ import {
   commandOf,
   dependentsOf,
   dropsOf,
+  findRelation,
   formatStatement,
   type Name,
   nounOf,
@@ -75,7 +76,9 @@ export async function prepare(statement: Statement, session: Session, options: P
 }
 
 function declaredTopicsOf(statement: CommandStatement, { catalog }: Session): ReturnType<typeof topicsOf> {
-  const topicOf = ({ text }: Name) => catalog.sources.get(text)?.topic ?? [];
+  const topicOf = (name: Name) =>
+    (statement.kind === "createView" ? findRelation(name, catalog.sources) : catalog.sources.get(name.text))?.topic ??
+    [];
   return {
     reads: "query" in statement ? sourceNamesOf(statement.query).flatMap(topicOf) : [],
     writes: statement.kind === "insertSelect" ? [statement.target].flatMap(topicOf) : [],

@@ -73,6 +73,7 @@ const VIEWS = [
   "SELECT id, city FROM makers m WHERE NOT EXISTS (SELECT * FROM items WHERE maker = m.id AND weight > 0)",
   "SELECT m.id, i.id AS item, note FROM makers m JOIN items i ON maker = size WHERE price > 0",
   "SELECT COUNT(*) AS n FROM V2 JOIN makers USING (city)",
+  "SELECT city, maker, GROUPING(city, maker), SUM(price) FROM items JOIN makers m ON maker = m.id GROUP BY ROLLUP (city, maker)",
 ];
 
 function change(bench: Bench, random: SeededRandom): Promise<void> {

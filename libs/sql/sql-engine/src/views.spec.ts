@@ -92,7 +92,10 @@ it.each([
     "columns of an outer query",
   ],
   ["SELECT (SELECT SUM(price) FROM makers) FROM items", "an aggregate of only the outer query's columns"],
-  ["SELECT maker FROM items GROUP BY ROLLUP (maker)", "GROUPING SETS"],
+  [
+    "SELECT (SELECT COUNT(*) FROM items WHERE maker = m.id GROUP BY ROLLUP (price) LIMIT 1) FROM makers m",
+    "grouping sets",
+  ],
   ["SELECT * FROM items EMIT CHANGES", "EMIT"],
 ])("rejects %s by name", async (select, subject) => {
   await expect(shop(`CREATE VIEW v AS ${select};`)).rejects.toThrow(`A view does not support ${subject}`);

@@ -34,6 +34,7 @@ import { ProcessingLog } from "./persistent/processing-log";
 import { holderOfQueryGroups } from "./persistent/query-groups";
 import { QueryRunner } from "./persistent/query-runner";
 import { SharedIncidents } from "./persistent/shared-incidents";
+import { postgresStatementsOf } from "./postgres-statements";
 import { queryHostOf } from "./query-host";
 import { AclWatch } from "./security/acl-watch";
 import { Authorizer } from "./security/authorizer";
@@ -141,6 +142,7 @@ async function openPostgres(node: SqlNode, host: QueryHost, queries: TransientQu
     log: host.log,
     authenticator: node.authenticator,
     session: (caller, needs) => host.session(caller, needs),
+    ...postgresStatementsOf(node),
     authorize: (caller, operation, topics) => host.authorize(caller, operation, topics),
     permitted: (caller, operation, sources) =>
       node.authorizer.permitted(caller, operation, sources, ({ topic }) => [topic]),

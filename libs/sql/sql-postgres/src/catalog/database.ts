@@ -1,7 +1,7 @@
-// What one user sees: a database with the schema `public`, which has the views, tables and streams that the user may describe.
+// What one user sees: a database with the views, tables and streams that the user may describe. A schema exists while it has one.
 import { createHash } from "node:crypto";
 import type { Field } from "@moldau/rows";
-import type { Source } from "@moldau/sql";
+import { findRelation, originOf, prefixesOf, qualifiedName, type RelationName, type Source } from "@moldau/sql";
 import { publicName, swapCase } from "../dialect/names";
 import type { Settings } from "../session/settings";
 
@@ -13,6 +13,7 @@ const FIRST_OID = 16_384;
 
 export interface Relation {
   readonly oid: number;
+  readonly schema: string;
   readonly name: string;
   readonly source: Source;
   /** The columns that `*` selects. */
@@ -25,19 +26,39 @@ export interface Database {
   readonly user: string;
   readonly processId: number;
   readonly relations: readonly Relation[];
-  readonly settings: Pick<Settings, "get" | "set" | "all">;
+  readonly settings: Pick<Settings, "get" | "set" | "all" | "searchPath">;
+}
+
+type Sources = ReadonlyMap<string, Source>;
+
+/** A client looks up a number in one query and uses it in the next, also on another server. */
+function oidOf(name: string): number {
+  return FIRST_OID + (createHash("sha256").update(name).digest().readUInt32BE() % (2 ** 31 - FIRST_OID));
+}
+
+export function namespaceOidOf(schema: string): number {
+  return Object.entries(NAMESPACE_OIDS).find(([name]) => name === schema)?.[1] ?? oidOf(`schema ${schema}`);
+}
+
+export function namespacesOf({ relations }: Database): { name: string; oid: number }[] {
+  const names = new Set([...Object.keys(NAMESPACE_OIDS), ...relations.map(({ schema }) => schema)]);
+  return [...names].map((name) => ({ name, oid: namespaceOidOf(name) }));
 }
 
 /** `sources` are all sources of the catalog. */
-export function relationOf(source: Source, sources: ReadonlyMap<string, Source>): Omit<Relation, "isReadable"> {
-  // A client looks up a number in one query and uses it in the next, also on another server.
-  const hash = createHash("sha256").update(source.name).digest().readUInt32BE();
-  return {
-    oid: FIRST_OID + (hash % (2 ** 31 - FIRST_OID)),
-    name: publicName(source.name, (name) => sources.has(name)),
-    source,
-    columns: publicColumns(source).filter(({ isHidden }) => !isHidden),
-  };
+export function relationOf(source: Source, sources: Sources): Omit<Relation, "isReadable"> {
+  const columns = publicColumns(source).filter(({ isHidden }) => !isHidden);
+  return { oid: oidOf(source.name), ...placeOf(source, sources), source, columns };
+}
+
+/** A captured table has its schema and its spelling from its database, unless its declaration has renamed it. */
+function placeOf(source: Source, sources: Sources): Pick<Relation, "schema" | "name"> {
+  const { schema = "", table = "" } = originOf(source) ?? {};
+  const usualNames = [table, `${schema}_${table}`, `${schema}.${table}`].map((each) => each.toUpperCase());
+  if (table !== "" && usualNames.includes(source.name.toUpperCase())) return { schema, name: table };
+  const [, own, name] = (source.view && /^([^.]+)\.(.+)$/.exec(source.name)) || [];
+  if (own !== undefined) return { schema: publicName(own, () => false), name: publicName(name!, () => false) };
+  return { schema: "public", name: publicName(source.name, (each) => sources.has(each)) };
 }
 
 export function publicColumns({ columns }: Source): Source["columns"] {
@@ -45,16 +66,36 @@ export function publicColumns({ columns }: Source): Source["columns"] {
   return columns.map((column) => ({ ...column, name: publicName(column.name, (name) => names.has(name)) }));
 }
 
-/** The source that a name of a translated query stands for. */
-export function findSource(name: string, sources: ReadonlyMap<string, Source>): Source | undefined {
-  return sources.get(swapCase(name)) ?? sources.get(name);
+/**
+ * Applies the session to a name of a translated query: the name of its database is dropped unless a capture has it, and a name
+ * without a schema gets the first schema of the search path that has it. @throws SqlError
+ */
+export function inSession(written: RelationName, sources: Sources, { name, settings }: Database): RelationName {
+  const { text, path, at } = written;
+  if (path === undefined) {
+    const names = settings.searchPath.map((schema) => qualifiedName([swapCase(schema), text], at));
+    const index = names.findIndex((each, position) => {
+      const found = findRelation(each, sources);
+      return found && placeOf(found, sources).schema === settings.searchPath[position];
+    });
+    return index < 0 || settings.searchPath[index] === "public" ? written : names[index]!;
+  }
+  const isOwn = path.length === 3 && swapCase(path[0]!) === name && prefixesOf(path[0]!, sources).size === 0;
+  return isOwn ? qualifiedName(path.slice(1), at) : written;
 }
 
-/** The source with the names that a translated query uses. */
-export function respelled(source: Source, name: string): Source {
+/** The source that a name of a translated query stands for. @throws SqlError */
+export function findSource(written: RelationName, sources: Sources, database: Database): Source | undefined {
+  const name = inSession(written, sources, database);
+  // Clients know a source that was declared in lower case by that name, also if another one has it in upper case.
+  const lower = name.text.includes(".") ? undefined : sources.get(swapCase(name.text));
+  return lower ?? findRelation(name, sources);
+}
+
+/** The source with the column names that a translated query uses. */
+export function respelled(source: Source): Source {
   return {
     ...source,
-    name,
     columns: publicColumns(source).map((column) => ({ ...column, name: swapCase(column.name) })),
   };
 }

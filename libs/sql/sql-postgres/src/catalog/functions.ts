@@ -5,7 +5,7 @@ import { parseIdentifier, quoteIdentifier } from "../dialect/names";
 import { PostgresError } from "../errors";
 import { SERVER_VERSION } from "../session/settings";
 import { formatPostgresType, postgresTypeOf, typeOfName } from "../types/postgres-types";
-import { type Database, NAMESPACE_OIDS, OWNER } from "./database";
+import { type Database, namespacesOf, OWNER } from "./database";
 import { definitionOf } from "./tables";
 
 type Definition = readonly [parameters: string, returns: string, implementation: (...args: never[]) => Value];
@@ -22,18 +22,24 @@ function definitionsOf(database: Database): Readonly<Record<string, Definition>>
   // These functions describe objects that do not exist here, and always return NULL.
   const unknown = (parameters: string, returns = "STRING"): Definition => [parameters, returns, () => null];
   const byOid = (oid: number) => database.relations.find((relation) => relation.oid === oid);
-  const byName = (text: string) => database.relations.find(({ name }) => name === parseIdentifier(text).at(-1));
+  const byName = (text: string) => {
+    const [name, given] = parseIdentifier(text).reverse();
+    const named = database.relations.filter((relation) => relation.name === name);
+    const schemas = given === undefined ? database.settings.searchPath : [given];
+    const [found] = schemas.flatMap((each) => named.filter(({ schema }) => schema === each));
+    return found ?? (given === undefined && named.length === 1 ? named[0] : undefined);
+  };
   const includes = (privileges: string, wanted: string) =>
     privileges.split(",").some((each) => each.trim().toLowerCase() === wanted);
   return {
     version: constant(`PostgreSQL ${SERVER_VERSION} (Moldau)`),
     "current_user session_user current_role": constant(database.user),
     "current_database current_catalog": constant(database.name),
-    current_schema: constant("public"),
+    current_schema: ["", "STRING", () => database.settings.searchPath[0] ?? null],
     current_schemas: [
       "implicit BOOLEAN",
       "ARRAY<STRING>",
-      (all: boolean) => (all ? ["pg_catalog", "public"] : ["public"]),
+      (all: boolean) => [...(all ? ["pg_catalog"] : []), ...database.settings.searchPath],
     ],
     current_setting: ["name STRING", "STRING", (name: string) => database.settings.get(name)],
     set_config: [
@@ -62,11 +68,7 @@ function definitionsOf(database: Database): Readonly<Record<string, Definition>>
       "schema ANY, privileges STRING",
       "BOOLEAN",
       (schema: Value, privileges: string) => {
-        if (
-          Object.entries(NAMESPACE_OIDS)
-            .flat()
-            .some((each) => each === schema)
-        )
+        if (namespacesOf(database).some(({ name, oid }) => name === schema || oid === schema))
           return includes(privileges, "usage");
         if (typeof schema !== "string") return null;
         throw new PostgresError("invalid_schema_name", `The schema "${abbreviate(schema)}" does not exist.`);
@@ -74,7 +76,16 @@ function definitionsOf(database: Database): Readonly<Record<string, Definition>>
     ],
     pg_encoding_to_char: ["encoding INT", "STRING", () => "UTF8"],
     pg_get_userbyid: ["role INT", "STRING", () => OWNER.name],
-    "pg_table_is_visible pg_type_is_visible pg_collation_is_visible": ["oid INT", "BOOLEAN", () => true],
+    pg_is_other_temp_schema: ["oid INT", "BOOLEAN", () => false],
+    pg_table_is_visible: [
+      "oid INT",
+      "BOOLEAN",
+      (oid: number) => {
+        const relation = byOid(oid);
+        return relation !== undefined && byName(quoteIdentifier(relation.name)) === relation;
+      },
+    ],
+    "pg_type_is_visible pg_collation_is_visible": ["oid INT", "BOOLEAN", () => true],
     pg_get_viewdef: [
       "oid INT, [pretty BOOLEAN]",
       "STRING",

@@ -2,7 +2,7 @@
 import { type DataType, type Field, type Row, Types, type Value } from "@moldau/rows";
 import type { Source } from "@moldau/sql";
 import { modifierOf, postgresTypeOf, TYPES } from "../types/postgres-types";
-import { type Database, NAMESPACE_OIDS, OWNER, type Relation } from "./database";
+import { type Database, NAMESPACE_OIDS, namespaceOidOf, namespacesOf, OWNER, type Relation } from "./database";
 
 export interface SystemTable {
   readonly fields: readonly Field[];
@@ -82,7 +82,7 @@ const attributes = (database: Database) =>
       length: type.kind === "STRING" && typeof type.paddedTo === "number" ? type.paddedTo : null,
     })),
   );
-const namespaces = () => Object.entries(NAMESPACE_OIDS).map(([name, oid]) => ({ name, oid }));
+const schemaOf = ({ schema }: Relation) => schema;
 const nameOf = ({ name }: { name: string }) => name;
 const oidOf = ({ oid }: { oid: number }) => oid;
 const databaseName = (_: unknown, { name }: Database) => name;
@@ -96,7 +96,7 @@ export function definitionOf({ source }: Relation): string {
 
 const TABLES: Readonly<Record<string, SystemTable>> = {
   ...EMPTY,
-  pg_namespace: table(namespaces, {
+  pg_namespace: table(namespacesOf, {
     int: { oid: oidOf, nspowner: OWNER.oid },
     text: { nspname: nameOf },
     texts: { nspacl: null },
@@ -104,7 +104,7 @@ const TABLES: Readonly<Record<string, SystemTable>> = {
   pg_class: table(relations, {
     int: {
       oid: oidOf,
-      relnamespace: NAMESPACE_OIDS.public,
+      relnamespace: ({ schema }) => namespaceOidOf(schema),
       relowner: OWNER.oid,
       relnatts: ({ columns }) => columns.length,
       "reltype reloftype relam reltablespace reltoastrelid relchecks relpages": 0,
@@ -176,30 +176,30 @@ const TABLES: Readonly<Record<string, SystemTable>> = {
     text: { name: ([name]) => name, setting: ([, value]) => value },
   }),
   pg_tables: table((database) => database.relations.filter(({ source }) => !source.view), {
-    text: { schemaname: "public", tablename: nameOf, tableowner: OWNER.name },
+    text: { schemaname: schemaOf, tablename: nameOf, tableowner: OWNER.name },
   }),
   pg_views: table(views, {
-    text: { schemaname: "public", viewname: nameOf, viewowner: OWNER.name, definition: definitionOf },
+    text: { schemaname: schemaOf, viewname: nameOf, viewowner: OWNER.name, definition: definitionOf },
   }),
-  "information_schema.schemata": table(namespaces, {
+  "information_schema.schemata": table(namespacesOf, {
     text: { catalog_name: databaseName, schema_name: nameOf, schema_owner: OWNER.name },
   }),
   "information_schema.tables": table(relations, {
     text: {
       table_catalog: databaseName,
-      table_schema: "public",
+      table_schema: schemaOf,
       table_name: nameOf,
       table_type: ({ source }) => (source.view ? "VIEW" : "BASE TABLE"),
       is_insertable_into: "NO",
     },
   }),
   "information_schema.views": table(views, {
-    text: { table_catalog: databaseName, table_schema: "public", table_name: nameOf, view_definition: definitionOf },
+    text: { table_catalog: databaseName, table_schema: schemaOf, table_name: nameOf, view_definition: definitionOf },
   }),
   "information_schema.columns": table(attributes, {
     text: {
       table_catalog: databaseName,
-      table_schema: "public",
+      table_schema: ({ relation }) => relation.schema,
       table_name: ({ relation }) => relation.name,
       column_name: nameOf,
       column_default: null,

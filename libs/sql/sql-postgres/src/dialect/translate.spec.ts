@@ -32,15 +32,8 @@ it.each([
   "SELECT 1 FROM pg_class WHERE oid NOT IN (SELECT indrelid FROM pg_index)",
 ])("plans what can have rows: %s", (sql) => expect(translated(sql)).toEqual([sql]));
 
-it.each([
-  ["~~", "LIKE"],
-  ["!~~", "NOT LIKE"],
-  ["~~*", "ILIKE"],
-  ["!~~*", "NOT ILIKE"],
-  ["||", "||"],
-  ["!~", "!~"],
-])("writes the qualified operator %s as %s", (operator, expected) =>
+it.each(["~~", "!~~*", "||", "!~"])("writes the qualified operator %s as it is", (operator) =>
   expect(translated(`SELECT relname OPERATOR(pg_catalog.${operator}) '~~' FROM pg_class`)).toEqual([
-    `SELECT relname ${expected} '~~' FROM pg_class`,
+    `SELECT relname ${operator} '~~' FROM pg_class`,
   ]),
 );

@@ -48,11 +48,8 @@ const CATALOG_RULES: readonly Rule[] = [
   [pattern(String.raw`\bCAST \( ('\d+'|\$\d+) AS (regclass|regtype) \)`), "to_$2($1)"],
   [pattern(String.raw`('\d+') :: ${CATALOG}regproc\b`), "$1"],
   [pattern(String.raw`(?<![\w.])([\w.]+) :: ${CATALOG}regtype\b`), "format_type($1, -1)"],
-  // psql and the JDBC driver qualify their operators, and therefore write LIKE as its operator.
+  // psql and the JDBC driver qualify their operators.
   [pattern(String.raw`\bOPERATOR \( pg_catalog\.([-+*/<>=~!|]+) \)`), " $1 "],
-  [/!~~/g, " NOT ~~"],
-  [/~~\*/g, " ILIKE "],
-  [/~~/g, " LIKE "],
   // There is only one collation.
   [pattern(String.raw`\bCOLLATE pg_catalog\.default\b`), ""],
   [pattern(String.raw`:: pg_catalog\.`), "::"],

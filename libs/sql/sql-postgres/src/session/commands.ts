@@ -1,6 +1,7 @@
-// The kinds of statements. Queries go to the SQL parser; the others concern only the session, and are parsed here.
+// The kinds of statements. Queries and definitions of views go to the SQL parser; the others concern only the session, and are parsed here.
 import { abbreviate } from "@moldau/sql";
 import { type StatementText, valueOf } from "../dialect/statement-text";
+import { type Definition, definitionOf } from "../definitions/parse";
 import { PostgresError } from "../errors";
 import { type CopyOptions, copyOf } from "./copy-options";
 
@@ -9,7 +10,14 @@ export type Command =
   | { readonly kind: "empty" | "discard" | "unlisten" }
   | { readonly kind: "query"; readonly text: StatementText }
   | { readonly kind: "copy"; readonly text: StatementText; readonly options: CopyOptions }
-  | { readonly kind: "begin" | "characteristics"; readonly isolation: string | undefined; readonly tag: string }
+  | { readonly kind: "definition"; readonly definition: Definition }
+  | {
+      readonly kind: "begin" | "characteristics";
+      readonly isolation: string | undefined;
+      /** The parameter that READ ONLY or READ WRITE sets, and its value. */
+      readonly access: readonly [name: string, value: string] | undefined;
+      readonly tag: string;
+    }
   | { readonly kind: "commit" | "rollback" }
   | { readonly kind: "savepoint"; readonly tag: "SAVEPOINT" | "RELEASE" | "ROLLBACK"; readonly name: string }
   | { readonly kind: "set"; readonly name: string; readonly value: string | undefined; readonly isLocal: boolean }
@@ -49,6 +57,8 @@ export function commandOf(text: StatementText): Command {
     const query = { ...text, masked: " ".repeat(head.length) + masked.slice(head.length) };
     return { kind: "declare", name: valueOf(cursor!, text), isHeld: hold?.toUpperCase() === "WITH", text: query };
   }
+  const definition = definitionOf(text);
+  if (definition) return { kind: "definition", definition };
   const words = masked.trim().replace(/\s+/g, " ");
   const command = words.length > LENGTH_MAX ? undefined : sessionCommandOf(words, text);
   if (command) return command;
@@ -56,20 +66,26 @@ export function commandOf(text: StatementText): Command {
   if (/^(?:CREATE|DROP|ALTER|INSERT|UPDATE|DELETE|TRUNCATE|MERGE|GRANT|REVOKE)$/.test(verb))
     throw new PostgresError(
       "read_only_sql_transaction",
-      `This port only reads. Run ${verb} with moldau sql, or in the database that has the table.`,
+      `This port changes only views. Run this ${verb} with moldau sql, or in the database that has the table.`,
     );
   throw new PostgresError(
     /^(?:BEGIN|START|SET|SHOW|DECLARE|FETCH|MOVE|EXPLAIN|PREPARE|EXECUTE|LISTEN|CALL|DO|TABLE)$/.test(verb)
       ? "feature_not_supported"
       : "syntax_error",
-    `This ${verb} statement is not supported. This port runs SELECT, COPY TO, transactions, SET, SHOW and cursors that move forward.`,
+    `This ${verb} statement is not supported. This port runs SELECT, COPY TO, definitions of views, transactions, SET, SHOW and cursors that move forward.`,
   );
 }
 
 function sessionCommandOf(words: string, text: StatementText): Command | undefined {
   const nameOf = (token: string) =>
     /^ALL$/i.test(token) ? undefined : (PHRASES[token.toUpperCase()] ?? valueOf(token, text));
-  const isolationOf = (modes: string) => /LEVEL (SERIALIZABLE|\w+ \w+)/i.exec(modes)?.[1];
+  const modesOf = (modes: string, prefix = "") => {
+    const access = /READ (ONLY|WRITE)/i.exec(modes)?.[1]!.toUpperCase();
+    return {
+      isolation: /LEVEL (SERIALIZABLE|\w+ \w+)/i.exec(modes)?.[1],
+      access: access ? ([`${prefix}transaction_read_only`, access === "ONLY" ? "on" : "off"] as const) : undefined,
+    };
+  };
   const set = (scope: string | undefined, name: string, values: string): Command => ({
     kind: "set",
     name: nameOf(name) ?? name,
@@ -85,17 +101,17 @@ function sessionCommandOf(words: string, text: StatementText): Command | undefin
   const forms: Readonly<Record<string, (...groups: string[]) => Command>> = {
     [`BEGIN(?: WORK| TRANSACTION)?${MODES}`]: (modes) => ({
       kind: "begin",
-      isolation: isolationOf(modes),
+      ...modesOf(modes),
       tag: "BEGIN",
     }),
     [`START TRANSACTION${MODES}`]: (modes) => ({
       kind: "begin",
-      isolation: isolationOf(modes),
+      ...modesOf(modes),
       tag: "START TRANSACTION",
     }),
-    [`SET (?:SESSION CHARACTERISTICS AS )?TRANSACTION${MODES}`]: (modes) => ({
+    [`SET (SESSION CHARACTERISTICS AS )?TRANSACTION${MODES}`]: (ofSession, modes) => ({
       kind: "characteristics",
-      isolation: isolationOf(modes),
+      ...modesOf(modes, ofSession && "default_"),
       tag: "SET",
     }),
     "(?:COMMIT|END)(?: WORK| TRANSACTION)?": () => ({ kind: "commit" }),

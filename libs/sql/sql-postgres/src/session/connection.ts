@@ -3,6 +3,7 @@
 import { setImmediate as nextIteration } from "node:timers/promises";
 import { timerMs } from "@moldau/base";
 import type { Field } from "@moldau/rows";
+import { Definitions } from "../definitions/definitions";
 import { readArgument } from "../dialect/parameters";
 import { splitStatements } from "../dialect/statement-text";
 import { PostgresError } from "../errors";
@@ -44,8 +45,13 @@ export class Connection {
     private readonly channel: Channel,
     private readonly options: ConnectionOptions,
   ) {
-    this.queries = new Queries(options.host, options.client, this.settings);
-    this.session = new Session(channel, this.queries, this.settings, options.kept);
+    const { host, client, kept } = options;
+    const { settings } = this;
+    const database = { name: client.database, user: client.user, processId: client.processId, relations: [], settings };
+    const requester = { ...client, address: channel.socket.remoteAddress };
+    const definitions = new Definitions(host, requester, database, settings);
+    this.queries = new Queries(host, client, database, definitions);
+    this.session = new Session(channel, this.queries, definitions, settings, kept);
   }
 
   /** Resolves when the client ends the session. Rejects with `ConnectionClosed`, or with an error that ends it. */

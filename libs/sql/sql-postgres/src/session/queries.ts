@@ -1,20 +1,23 @@
 // Plans the queries of one session. A prepared statement keeps only its text, because views can change between executions.
 import {
   type Expression,
+  formatRelationName,
   type FunctionRegistry,
-  type Name,
   parseStandardQuery,
   pullContext,
+  type RelationName,
   type Source,
   sourceNamesOf,
   type Span,
   SqlError,
+  withRelations,
 } from "@moldau/sql";
 import { contextOf, type Session } from "@moldau/sql-engine";
 import { type Input, StandardQuery } from "@moldau/sql-queries";
 import { type Database, findSource, type Relation, relationOf, respelled } from "../catalog/database";
 import { CATALOG_TYPES, SessionFunctions } from "../catalog/functions";
 import { sourceOfTable, systemTableOf } from "../catalog/tables";
+import type { Definitions } from "../definitions/definitions";
 import { resultFieldOf, withColumnNames } from "../dialect/column-names";
 import { swapCase } from "../dialect/names";
 import { type Argument, constantOf } from "../dialect/parameters";
@@ -25,7 +28,6 @@ import { PostgresError, statementErrorOf, valueErrorOf } from "../errors";
 import type { PostgresHost } from "../host";
 import { postgresTypeOf, type PostgresType, typeOfName } from "../types/postgres-types";
 import type { Result } from "./portal";
-import type { Settings } from "./settings";
 import type { Identity } from "./startup";
 
 export interface Client extends Identity {
@@ -49,21 +51,19 @@ interface Planned {
 type ParameterOf = (number: number, at: Span) => Expression;
 
 /** The functions that look up relations. */
-const NEEDS_RELATIONS = /to_regclass|pg_get_viewdef|has_table_privilege/i;
+const NEEDS_RELATIONS = /to_regclass|pg_get_viewdef|has_(?:table|schema)_privilege/i;
 const CATALOG_REMEDY =
   "This port has only the catalogs that describe relations and their columns. For a tool that needs others, keep the views as tables in PostgreSQL with moldau view-copy create.";
 
 export class Queries {
-  private readonly database: Database & { relations: readonly Relation[] };
   private functions: FunctionRegistry | undefined;
 
   constructor(
     private readonly host: PostgresHost,
     private readonly client: Client,
-    settings: Settings,
-  ) {
-    this.database = { name: client.database, user: client.user, processId: client.processId, relations: [], settings };
-  }
+    private readonly database: Database & { relations: readonly Relation[] },
+    private readonly definitions: Pick<Definitions, "requireCommitted">,
+  ) {}
 
   /** Infers the type of each untyped parameter from what it is compared or combined with. The default is text. */
   async inferTypes(text: StatementText, given: readonly (PostgresType | undefined)[]): Promise<PostgresType[]> {
@@ -111,19 +111,24 @@ export class Queries {
     const { text: sql, keepsPositions } = translate(statement);
     let readsCatalogs = false;
     try {
-      const query = withColumnNames(parseStandardQuery(sql, parameterOf));
-      const names = sourceNamesOf(query);
+      const written = withColumnNames(parseStandardQuery(sql, parameterOf));
+      const names = sourceNamesOf(written);
       const stored = names.filter(({ text }) => !systemTableOf(swapCase(text)));
       readsCatalogs = stored.length < names.length;
       await caller.confirm();
-      const session = await host.session(caller, { names: stored.map(({ text }) => text) });
+      // A name that this server does not know may have been created on another.
+      const known = await host.session(caller);
+      const isKnown = stored.every((name) => findSource(name, known.catalog.sources, database));
+      const session = isKnown ? known : await host.latestSession(caller);
       const { sources, types } = session.catalog;
       if (readsCatalogs || NEEDS_RELATIONS.test(sql)) {
         const visible = await host.permitted(caller, "describe", sources.values());
         const readable = new Set(await host.permitted(caller, "read", visible));
         database.relations = visible.map((each) => ({ ...relationOf(each, sources), isReadable: readable.has(each) }));
       }
-      const inputs = names.map((name) => this.inputOf(name, sources));
+      const byName = new Map(names.map((name) => [formatRelationName(name), this.inputOf(name, sources)]));
+      const inputs = [...new Map([...byName.values()].map((input) => [input.source.name, input])).values()];
+      const query = withRelations(written, (name) => byName.get(formatRelationName(name))!.source.name);
       await host.authorize(
         caller,
         "READ",
@@ -153,15 +158,17 @@ export class Queries {
     }
   }
 
-  private inputOf({ text }: Name, sources: ReadonlyMap<string, Source>): Input {
+  private inputOf(written: RelationName, sources: ReadonlyMap<string, Source>): Input {
+    const { text, path = [text] } = written;
     const table = systemTableOf(swapCase(text));
     if (table) return { source: sourceOfTable(text, table), rows: table.rowsOf(this.database) };
-    const stored = findSource(text, sources);
-    if (stored) return { source: respelled(stored, text), stored };
-    const name = swapCase(text);
+    const stored = findSource(written, sources, this.database);
+    this.definitions.requireCommitted(written);
+    if (stored) return { source: respelled(stored), stored };
+    const name = path.map(swapCase).join(".");
     const remedy = /^(?:pg_|information_schema\.)/.test(name)
       ? CATALOG_REMEDY
-      : "Create views, tables and streams with moldau sql.";
+      : "Declare a topic as a stream or table with moldau sql.";
     throw new PostgresError("undefined_table", `The relation "${name}" does not exist. ${remedy}`);
   }
 }

@@ -1,6 +1,7 @@
-// The state of a session, and the statements that change it. Nothing is written, so a transaction only limits the life of
-// portals and settings, and rejects statements after an error.
+// The state of a session, and the statements that change it. A transaction limits the life of portals and settings, holds back
+// changes of views until COMMIT, and rejects statements after an error.
 import { type Field, type Row, Types } from "@moldau/rows";
+import type { Definitions } from "../definitions/definitions";
 import { PostgresError } from "../errors";
 import type { PostgresType } from "../types/postgres-types";
 import type { Channel } from "../wire/channel";
@@ -44,6 +45,7 @@ export class Session {
   constructor(
     private readonly channel: Channel,
     private readonly queries: Queries,
+    private readonly definitions: Definitions,
     private readonly settings: Settings,
     kept: { bytes: number },
   ) {
@@ -97,6 +99,17 @@ export class Session {
         this.portals.add(name, { ...bound, command: { kind: "query", text }, isHeld });
         return "DECLARE CURSOR";
       }
+      case "definition":
+        await this.definitions.add(command.definition);
+        if (this.status === "I") await this.commitDefinitions();
+        return command.definition.tag;
+      case "commit":
+        if (this.status !== "T") return this.change(command);
+        await this.commitDefinitions().catch((error: unknown) => {
+          this.change({ kind: "rollback" });
+          throw error;
+        });
+        return this.change(command);
       default:
         return this.change(command);
     }
@@ -112,17 +125,25 @@ export class Session {
     this.statements.removeAll();
   }
 
+  private async commitDefinitions(): Promise<void> {
+    for (const message of await this.definitions.commit()) this.channel.send(warning(message));
+  }
+
   /** Runs a statement that changes only the session, and returns its command tag. */
   private change(command: Command): string {
     const { settings } = this;
     switch (command.kind) {
       case "begin":
       case "characteristics":
-        if (command.isolation) settings.set("transaction_isolation", command.isolation);
-        if (command.kind === "characteristics") return command.tag;
-        if (this.status === "T") this.channel.send(warning("There is already a transaction in progress."));
-        this.status = "T";
-        settings.begin();
+        // postgres_fdw always requests a snapshot, and offers no choice. Each of its scans is one statement, at one commit.
+        if (command.isolation && settings.get("application_name") !== "postgres_fdw")
+          settings.set("transaction_isolation", command.isolation);
+        if (command.kind === "begin") {
+          if (this.status === "T") this.channel.send(warning("There is already a transaction in progress."));
+          this.status = "T";
+          settings.begin();
+        }
+        if (command.access) settings.set(...command.access);
         return command.tag;
       case "commit":
       case "rollback": {
@@ -130,11 +151,14 @@ export class Session {
         if (this.status === "I") this.channel.send(warning("There is no transaction in progress."));
         this.status = "I";
         settings.end(outcome);
+        this.definitions.discard();
         this.endImplicitTransaction();
         return outcome.toUpperCase();
       }
       case "savepoint":
         this.requireTransaction("A savepoint");
+        if (command.tag === "ROLLBACK") this.definitions.rollBackTo(command.name);
+        else if (command.tag === "SAVEPOINT") this.definitions.savepoint(command.name);
         this.status = "T";
         if (command.tag === "SAVEPOINT") settings.savepoint(command.name);
         else if (command.tag === "RELEASE") settings.release(command.name);

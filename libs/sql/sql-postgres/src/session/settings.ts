@@ -18,7 +18,7 @@ interface Definition {
 const UNIT_MS: Readonly<Record<string, number>> = { "": 1, ms: 1, s: 1000, min: 60_000, h: 3_600_000 };
 const DURATION = /^(\d{1,9}) ?(|ms|s|min|h)$/;
 const READ_COMMITTED = { preset: "read committed", accepts: /^read uncommitted$/i };
-const READ_ONLY = { preset: "on", accepts: /^(?:off|true|false)$/i };
+const READ_ONLY = { preset: "off", accepts: /^(?:on|true|false)$/i, takesEffect: true } as const;
 
 const DEFINITIONS: Readonly<Record<string, Definition>> = {
   server_version: { preset: SERVER_VERSION, isReported: true },
@@ -33,7 +33,7 @@ const DEFINITIONS: Readonly<Record<string, Definition>> = {
   standard_conforming_strings: { preset: "on", isReported: true },
   is_superuser: { preset: "off", isReported: true },
   application_name: { preset: "", isReported: true, accepts: /^.{0,200}$/, takesEffect: true },
-  search_path: { preset: '"$user", public', accepts: /(?:^|,) ?"?public"? ?(?:,|$)/i },
+  search_path: { preset: '"$user", public', accepts: /^.{0,1000}$/, takesEffect: true },
   extra_float_digits: { preset: "1", accepts: /^[23]$/ },
   bytea_output: { preset: "hex" },
   client_min_messages: { preset: "notice", accepts: /^(?:warning|log|debug\d?)$/i },
@@ -78,6 +78,7 @@ export class Settings {
   /** @throws PostgresError */
   get(written: string): string {
     const name = this.nameOf(written);
+    if (name === "transaction_read_only") return this.values.get(name) ?? this.get("default_transaction_read_only");
     return this.values.get(name) ?? DEFINITIONS[name]!.preset;
   }
 
@@ -96,15 +97,28 @@ export class Settings {
         : `is not supported; this server has only "${preset}" for`;
       throw new PostgresError("invalid_parameter_value", `"${abbreviate(value)}" ${problem} ${name}.`);
     }
-    if (!takesEffect || (isLocal && !this.saved)) return;
+    const endsWithTransaction = isLocal || name === "transaction_read_only";
+    if (!takesEffect || (endsWithTransaction && !this.saved)) return;
     this.values.set(name, value);
-    if (!isLocal) this.saved?.commit.set(name, value);
+    if (!endsWithTransaction) this.saved?.commit.set(name, value);
   }
 
   /** 0 for none. */
   get statementTimeoutMs(): number {
     const [, count, unit] = DURATION.exec(this.get("statement_timeout"))!;
     return Number(count) * UNIT_MS[unit!]!;
+  }
+
+  /** The schemas in which a name is looked up first, and of which the first gets new views. */
+  get searchPath(): string[] {
+    const names = this.get("search_path")
+      .split(",")
+      .map((each) => each.trim().replace(/^"(.*)"$/, "$1"));
+    return names.filter((name) => !["", "$user", "pg_catalog", "pg_temp"].includes(name));
+  }
+
+  get isReadOnly(): boolean {
+    return /^(?:on|true)$/i.test(this.get("transaction_read_only"));
   }
 
   keepAsInitial(): void {

@@ -1,7 +1,7 @@
 // A dry run of several statements, each of which sees the sources, topics and schemas of the earlier ones.
 import type { Caller } from "@moldau/services-kit";
-import { applyCommand } from "@moldau/sql";
-import { type Ports, prepare, type RegisteredSchema, type TopicShape } from "@moldau/sql-engine";
+import { applyCommand, type Catalog } from "@moldau/sql";
+import { deleteTopicOf, type Ports, prepare, type RegisteredSchema, type TopicShape } from "@moldau/sql-engine";
 import { type Static, stringMap, Type } from "@moldau/validation";
 import { sessionOf, type SqlNode } from "../sql-node";
 import { readScript } from "../statements/read-script";
@@ -28,12 +28,24 @@ export const checkRequest = Type.Object({
 });
 export type CheckRequest = Static<typeof checkRequest>;
 
+type Failure = { index: number; message: string };
+
 /** The result has the first error, if there is one. */
 export async function checkStatements(
   request: CheckRequest,
   node: SqlNode,
   caller: Caller,
-): Promise<{ error?: { index: number; message: string } }> {
+): Promise<{ error?: Failure }> {
+  const { error } = await dryRun(request, node, caller);
+  return error ? { error: { index: error.index, message: error.message } } : {};
+}
+
+/** Also returns the catalog after the statements that have succeeded. */
+export async function dryRun(
+  request: CheckRequest,
+  node: SqlNode,
+  caller: Caller,
+): Promise<{ catalog: Catalog; error?: Failure & { cause: unknown } }> {
   await node.store.refresh();
   const ports = withoutWrites(node.clients.of(caller).ports, request);
   let { catalog } = node.store.state;
@@ -49,12 +61,13 @@ export async function checkStatements(
           authorize: (topics) => authorizeTopics(topics, { node, caller }),
         });
         ({ catalog } = applyCommand(catalog, command));
+        await deleteTopicOf(command, { catalog, ports });
       }
     } catch (error) {
-      return { error: { index, message: reasonOf(error) } };
+      return { catalog, error: { index, message: reasonOf(error), cause: error } };
     }
   }
-  return {};
+  return { catalog };
 }
 
 /** Ports that read from the cluster, and keep what is written in memory. */
@@ -68,8 +81,10 @@ export function withoutWrites({ topics, registry }: Ports, request: CheckRequest
     return lastId;
   };
   for (const schema of request.schemas) register(schema.subject, schema);
+  const deleted = new Set<string>();
+  const stored = async (name: string) => (deleted.has(name) ? undefined : topics.describe(name));
   const describe = async (name: string): Promise<TopicShape | undefined> => {
-    const [planned, actual] = [assumed.get(name), await topics.describe(name)];
+    const [planned, actual] = [assumed.get(name), await stored(name)];
     if (planned === undefined) return actual;
     return {
       partitions: planned.partitions ?? actual?.partitions ?? 1,
@@ -80,21 +95,27 @@ export function withoutWrites({ topics, registry }: Ports, request: CheckRequest
   return {
     topics: {
       describe,
-      list: async () => [...new Set([...(await topics.list()), ...assumed.keys()])],
+      list: async () => [
+        ...new Set([...(await topics.list()).filter((name) => !deleted.has(name)), ...assumed.keys()]),
+      ],
       async configs(name) {
-        const actual = (await topics.describe(name)) && (await topics.configs(name));
+        const actual = (await stored(name)) && (await topics.configs(name));
         const retentionMs = assumed.get(name)?.retentionMs;
         return {
           ...actual,
           values: { ...actual?.values, ...(retentionMs !== undefined && { "retention.ms": String(retentionMs) }) },
         };
       },
-      sample: async (name, end) => ((await topics.describe(name)) ? topics.sample(name, end) : []),
+      sample: async (name, end) => ((await stored(name)) ? topics.sample(name, end) : []),
       async create(name, shape, { "retention.ms": retention }) {
         assumed.set(name, { name, ...shape, retentionMs: retention === undefined ? undefined : Number(retention) });
         return (await describe(name))!;
       },
-      delete: nothing,
+      delete(name) {
+        assumed.delete(name);
+        deleted.add(name);
+        return nothing();
+      },
     },
     registry: registry && {
       latest: async (subject) => schemas.get(subject) ?? registry.latest(subject),

@@ -8,6 +8,7 @@ import {
   type Expression,
   formatExpression,
   type Name,
+  type RelationName,
   type Query,
   quoteName,
   relationsOf,
@@ -47,7 +48,7 @@ export class Input {
 export const idOf: (expression: Expression) => string = formatExpression;
 
 /** The names of FROM and of each JOIN. @throws SqlError if there are too many */
-export function sourceNamesOf(query: Query | ViewQuery): Name[] {
+export function sourceNamesOf(query: Query | ViewQuery): RelationName[] {
   if (query.kind === "viewQuery") return relationsOf(query);
   const { from, joins } = query;
   const excess = joins[JOINS_MAX];

@@ -3,6 +3,7 @@ export * from "./command";
 export * from "./command-log";
 export * from "./define-source";
 export * from "./formats";
+export * from "./relation-names";
 export * from "./restored-queries";
 export * from "./semantics";
 export * from "./source";

@@ -44,6 +44,8 @@ export interface Source {
         readonly timeDigits?: TimeDigits | undefined;
         /** The time of the newest record in a capture's table when the key was declared. Until then, it may have had other keys. */
         readonly keySinceMs?: number | undefined;
+        /** The name of the database, if an event had it when the table was declared. */
+        readonly database?: string | undefined;
       }
     | undefined;
   /** Set if CREATE VIEW has defined the source. */

@@ -28,13 +28,12 @@ import {
 import { addInterval } from "../values/calendar";
 import { isLocalTime, isNumeric, isZonedTime, LOCAL_TIMESTAMP, typeName, withZoneOf } from "../values/common-type";
 import { roundToEven } from "../values/convert";
+import { DAY, HOUR, MINUTE } from "../values/interval-text";
 import { isInterval, LOST_MONTHS, meaningOf, rejectStoredInterval, withMeaning } from "../values/meanings";
 import { coerce, constant, mismatch, type Operand } from "./operand";
 import { asTimeText } from "./times";
 
 export const INTERVAL: DataType = withMeaning(Types.BIGINT, "interval");
-
-const [SECOND, MINUTE, HOUR, DAY] = [1_000_000n, 60_000_000n, 3_600_000_000n, 86_400_000_000n];
 
 type OperandOf = (node: Expression) => Operand;
 type Length = Pick<ExpressionOf<"interval">, "months" | "ms">;
@@ -197,19 +196,4 @@ export function compileIntervalPart({ name, at }: Call, unit: Operand, length: O
     at,
   );
   return name.text === "EXTRACT" ? exact : coerce(exact, Types.DOUBLE);
-}
-
-/** The text of a difference of times, such as `1 day 02:30:00`. */
-export function differenceText(value: Int64): string {
-  const [sign, micros] = value < 0 ? ["-", -BigInt(value)] : ["", BigInt(value)];
-  const [days, rest] = [micros / DAY, micros % DAY];
-  const time = [rest / HOUR, (rest % HOUR) / MINUTE, (rest % MINUTE) / SECOND]
-    .map((part) => String(part).padStart(2, "0"))
-    .join(":");
-  const fraction = `.${String(rest % SECOND).padStart(6, "0")}`.replace(/\.?0+$/, "");
-  const parts = [
-    days > 0n && `${days} ${value < 0 || days > 1n ? "days" : "day"}`,
-    (rest > 0n || days === 0n) && time + fraction,
-  ];
-  return parts.flatMap((part) => (part ? sign + part : [])).join(" ");
 }

@@ -28,13 +28,13 @@ import {
   uuidText,
   withMeaning,
 } from "../values/meanings";
+import { differenceText } from "../values/interval-text";
 import { standardConverterOf } from "../values/standard-casts";
 import {
   compileDateBin,
   compileIntervalPart,
   compileIntervalValues,
   derived,
-  differenceText,
   INTERVAL,
   intervalConstant,
 } from "./intervals";

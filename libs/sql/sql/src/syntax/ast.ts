@@ -7,6 +7,12 @@ type At<T> = Readonly<T> & { readonly at: Span };
 
 export type Name = At<{ text: string }>;
 
+/**
+ * The name of a stream, table or view. In the standard dialect, it can have a schema and a database. `path` then has the parts as
+ * they were written, and `text` is the name that a view of that schema has in the catalog.
+ */
+export type RelationName = Name & { readonly path?: readonly string[] | undefined };
+
 export type TypeNode = At<
   | { kind: PrimitiveKind; hasZone?: true }
   | { kind: "DECIMAL"; precision: number; scale: number }
@@ -124,7 +130,7 @@ export type Window = At<
   )
 >;
 
-export type Relation = At<{ name: Name; alias?: Name }>;
+export type Relation = At<{ name: RelationName; alias?: Name }>;
 
 /** `WITHIN d` has the same duration before and after. */
 export type Within = At<{ before: Duration; after: Duration; grace?: Duration }>;
@@ -198,6 +204,8 @@ export interface ViewSelect {
   readonly from: readonly TableExpression[];
   readonly where: Expression | undefined;
   readonly groupBy: readonly Expression[];
+  /** The sets of ROLLUP, CUBE and GROUPING SETS, as indexes into `groupBy`. */
+  readonly groupingSets?: readonly (readonly number[])[] | undefined;
   readonly having: Expression | undefined;
   readonly at: Span;
 }

@@ -9,6 +9,9 @@ export const STATEMENT_LENGTH_MAX = 1024 * 1024;
 /** Bounds the recursion of the parser and of everything that walks a tree. */
 export const NESTING_MAX = 200;
 
+/** The reserved words that are names in PostgreSQL, which therefore prints them without quotes. */
+const STANDARD_NAMES: ReadonlySet<string> = new Set(["AT", "BY", "DESCRIBE", "DROP", "EMIT", "INSERT", "STREAM"]);
+
 /** Supplies the value of `$1` and the other parameters of a prepared statement. */
 export type ParameterOf = (number: number, at: Span) => Expression;
 
@@ -16,6 +19,8 @@ export type ParameterOf = (number: number, at: Span) => Expression;
 export interface StandardDialect {
   subquery(): ViewQuery;
   readonly parameterOf: ParameterOf | undefined;
+  /** The position of a FROM that directly follows `EXISTS (SELECT`, which needs no columns. */
+  bareFromStart?: number;
   /** How many subqueries in expressions enclose the position. */
   depth: number;
   /** The characters that comparisons of rows have added to the statement, by repeating their fields. */
@@ -94,7 +99,10 @@ export class Cursor {
 
   seesName(): boolean {
     const { kind, value } = this.token;
-    return kind === "quotedName" || (kind === "word" && !RESERVED_WORDS.has(value));
+    if (kind !== "word") return kind === "quotedName";
+    if (!RESERVED_WORDS.has(value)) return true;
+    const beginsClause = () => this.sees("EMIT", "CHANGES") || this.sees("EMIT", "FINAL");
+    return this.standard !== undefined && STANDARD_NAMES.has(value) && !beginsClause();
   }
 
   name(what = "a name"): Name {

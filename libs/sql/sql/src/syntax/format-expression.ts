@@ -6,6 +6,7 @@ import type {
   Name,
   NamedQuery,
   Relation,
+  RelationName,
   SelectItem,
   SortKey,
   TableExpression,
@@ -224,9 +225,15 @@ function select(node: ViewSelect): string {
     node.items.map(formatSelectItem).join(", "),
     node.from.length > 0 && `FROM ${node.from.map(table).join(", ")}`,
     node.where && `WHERE ${formatExpression(node.where)}`,
-    node.groupBy.length > 0 && `GROUP BY ${formatExpressions(node.groupBy)}`,
+    grouping(node),
     node.having && `HAVING ${formatExpression(node.having)}`,
   );
+}
+
+function grouping({ groupBy, groupingSets }: ViewSelect): string | false {
+  const sets = groupingSets?.map((set) => `(${formatExpressions(set.map((index) => groupBy[index]!))})`);
+  if (sets) return `GROUP BY GROUPING SETS (${sets.join(", ")})`;
+  return groupBy.length > 0 && `GROUP BY ${formatExpressions(groupBy)}`;
 }
 
 function table(node: TableExpression): string {
@@ -251,6 +258,10 @@ export function formatSelectItem(node: SelectItem): string {
   }
 }
 
+export function formatRelationName({ text, path = [text] }: RelationName): string {
+  return path.map(quoteName).join(".");
+}
+
 export function formatRelation(node: Relation): string {
-  return words(name(node.name), node.alias && `AS ${name(node.alias)}`);
+  return words(formatRelationName(node.name), node.alias && `AS ${name(node.alias)}`);
 }

@@ -33,7 +33,7 @@ const PATTERNS: readonly (readonly [TokenKind, RegExp])[] = [
   ["integer", /\d+(?![\w@])/y],
   // A name may start with a digit.
   ["word", /\d[\w@]*/y],
-  ["symbol", /<>|!=|<=|>=|::|:=|=>|->>?|#>>?|@>|<@|&&|\?[|&]?|!?~\*?|\|\||[-+*/%^=<>()[\],.;:]/y],
+  ["symbol", /<>|!=|<=|>=|::|:=|=>|->>?|#>>?|@>|<@|&&|\?[|&]?|!?~~?\*?|\|\||[-+*/%^=<>()[\],.;:]/y],
   ["parameter", /\$\d+/y],
   ["variable", /\$\{[\w@]+\}/y],
 ];

@@ -85,6 +85,8 @@ export function acceptStandardOperand(cursor: Cursor): Expression | undefined {
     return standard!.parameterOf(Number(token.value.slice(1)), cursor.spanOf(cursor.advance()));
   }
   if (seesSubquery(cursor)) return parseSubquery(cursor, "VALUE");
+  if (cursor.sees("EXISTS", "(", "SELECT", "FROM"))
+    standard!.bareFromStart = cursor.peek(cursor.peek(cursor.peek())).start;
   if (cursor.acceptPhrase("EXISTS")) return parseSubquery(cursor, "EXISTS");
   if (cursor.sees("ARRAY", "(") && cursor.accept("ARRAY")) return parseSubquery(cursor, "ARRAY");
   return acceptEscapedString(cursor) ?? acceptTypedText(cursor);

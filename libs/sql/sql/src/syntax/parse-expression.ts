@@ -5,7 +5,7 @@
 import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
 import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
 import type { Token } from "./lexer";
-import { needsDuckDb } from "./other-dialects";
+import { needsDuckDb, notInViews } from "./other-dialects";
 import { parseEnclosed, parseMadeInterval } from "./parse-composite";
 import {
   acceptOrder,
@@ -116,6 +116,7 @@ class ExpressionParser {
     if (kind !== "word" && kind !== "symbol") return undefined;
     if (!cursor.standard) return OPERATORS.get(value);
     if (cursor.sees("SIMILAR", "TO")) return Precedence.predicate;
+    if (cursor.sees("COLLATE") && cursor.peek().kind === "quotedName") return Precedence.primary;
     // Before a name, the arrow reads the field of a struct.
     const isField = value === "->" && ["word", "quotedName"].includes(cursor.peek().kind);
     return isField ? Precedence.primary : (STANDARD_OPERATORS.get(value)?.precedence ?? OPERATORS.get(value));
@@ -125,6 +126,7 @@ class ExpressionParser {
   private isOperator(): boolean {
     const { cursor } = this;
     if (cursor.sees("IN")) return !this.isInPosition || cursor.sees("IN", "(");
+    if (cursor.standard && cursor.sees("AT")) return cursor.sees("AT", "TIME");
     if (!cursor.sees("ILIKE")) return !cursor.sees("->", "*");
     // Before the end of a select item, ILIKE is an alias.
     const next = cursor.peek();
@@ -160,6 +162,11 @@ class ExpressionParser {
         if (cursor.standard && cursor.token.kind !== "string")
           return callOf("TIMEZONE", [this.expression(precedence), left], at);
         return { kind: "atTimeZone", operand: left, zone: cursor.string("a time zone in single quotes").text, at };
+      case "COLLATE": {
+        const { text, at: place } = cursor.name();
+        if (/^(?:C|POSIX|ucs_basic)$/i.test(text)) return left;
+        throw notInViews(`the collation ${text}`, place, 'Texts are ordered as with COLLATE "C".');
+      }
       case "[": {
         const index = this.expression();
         cursor.expect("]");
@@ -288,7 +295,9 @@ class ExpressionParser {
     if (cursor.acceptPhrase(".")) {
       const next = cursor.label("a column name");
       const isSchema = cursor.standard && /^(?:PG_CATALOG|PUBLIC)$/i.test(name.text);
-      if (isSchema && (cursor.sees("(") || cursor.sees("."))) return cursor.nested(() => this.named(next));
+      // A column is found by the name of its table, so the schema and the database before that are skipped.
+      const skipsName = cursor.sees("(") ? isSchema : cursor.standard && cursor.sees(".");
+      if (skipsName) return cursor.nested(() => this.named(next));
       return { kind: "column", source: name.text, name: next.text, at: cursor.since(name.at) };
     }
     return { kind: this.parameters.includes(name.text) ? "parameter" : "column", name: name.text, at: name.at };
@@ -345,6 +354,11 @@ class ExpressionParser {
       this.isInPosition = callee.text === "POSITION";
       args.push(this.argument(callee, 0));
       this.isInPosition = isInPosition;
+      // PostgreSQL prints `POSITION(a IN (b))`, which reads like a test with a list of one.
+      const test = args[0]!;
+      const isPosition = callee.text === "POSITION" && cursor.sees(")");
+      if (isPosition && test.kind === "in" && !test.negated && test.list.length === 1)
+        return [test.operand, ...test.list];
     }
     const separators = KEYWORD_SEPARATORS.get(callee.text) ?? [];
     while (cursor.accept(",") || cursor.acceptPhrase(separators[args.length - 1] ?? ",")) {

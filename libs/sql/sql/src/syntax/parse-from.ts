@@ -1,13 +1,14 @@
 // Parses FROM and its joins. `cursor.standard` is set in the standard dialect, which adds subqueries, functions, LATERAL and
 // more kinds of join. `needsDuckDb` and `notInViews` word the errors for unsupported SQL.
 
-import type { FunctionTable, Name, TableExpression } from "./ast";
+import type { FunctionTable, Name, RelationName, TableExpression } from "./ast";
 import { type Cursor, isToken } from "./cursor";
 import type { Token } from "./lexer";
 import { needsDuckDb, notInViews } from "./other-dialects";
 import { parseExpressionAt } from "./parse-expression";
 import { startsQuery } from "./parse-expression-parts";
 import { parseWithin } from "./parse-window";
+import { qualifiedName } from "./relations";
 import { SqlError } from "./sql-error";
 
 /** The tables and subqueries of a view. Each can add stores and internal topics. */
@@ -100,7 +101,7 @@ function parseRelation(cursor: Cursor): TableExpression {
 }
 
 function seesFunction(cursor: Cursor): boolean {
-  const name = cursor.sees("PG_CATALOG", ".") ? cursor.peek(cursor.peek()) : cursor.token;
+  const name = cursor.sees("PG_CATALOG", ".") || cursor.sees("PUBLIC", ".") ? cursor.peek(cursor.peek()) : cursor.token;
   return name.kind === "word" && isToken(cursor.peek(name), "(");
 }
 
@@ -110,10 +111,20 @@ function parseFunctionTable(cursor: Cursor): FunctionTable {
   if (call.kind !== "call") throw new SqlError("An expression in FROM must be the call of a function.", call.at);
   const hasOrdinality = cursor.acceptPhrase("WITH", "ORDINALITY");
   const name = acceptAlias(cursor) ?? call.name;
+  if (cursor.sees("(") && cursor.peek(cursor.peek()).kind === "word")
+    throw notInViews(`${call.name.text}, a function that returns records of declared types`, call.at);
   return { kind: "function", call, hasOrdinality, name, columns: parseColumnNames(cursor), at: cursor.since(first) };
 }
 
-/** `public.orders` is the table ORDERS. Any other qualified name is that of a relation with dots in its name. */
+/** Reads `name`, `schema.name` or `database.schema.name`. */
+export function parseRelationName(cursor: Cursor, what?: string): RelationName {
+  const first = cursor.token;
+  const name = cursor.name(what);
+  const path = [name.text];
+  while (cursor.acceptPhrase(".")) path.push(cursor.label("the name of a table").text);
+  return path.length > 1 ? qualifiedName(path, cursor.since(first)) : name;
+}
+
 function parseTableName(cursor: Cursor): TableExpression {
   const { source, token, standard } = cursor;
   const topic = UNQUOTED_TOPIC.exec(source.text.slice(token.start, token.start + TOPIC_LENGTH_MAX))?.[0];
@@ -121,19 +132,9 @@ function parseTableName(cursor: Cursor): TableExpression {
     const at = { source, start: token.start, end: token.start + topic.length };
     throw new SqlError(`A name with "-" or "." needs backticks. Write \`${topic}\`.`, at);
   }
-  const parts = [cursor.name("the name of a stream, table or topic")];
-  while (standard && cursor.acceptPhrase(".")) parts.push(cursor.label("the name of a table"));
-  if (parts.length === 2 && parts[0]!.text.toUpperCase() === "PUBLIC") parts.shift();
-  const isQualified = parts.length > 1;
-  const name = isQualified
-    ? { text: parts.map(({ text }) => text.toUpperCase()).join("."), at: cursor.since(token) }
-    : parts[0]!;
-  return {
-    kind: "name",
-    name,
-    alias: acceptAlias(cursor) ?? (isQualified ? parts.at(-1) : undefined),
-    at: cursor.since(token),
-  };
+  const what = "the name of a stream, table or topic";
+  const name = standard ? parseRelationName(cursor, what) : cursor.name(what);
+  return { kind: "name", name, alias: acceptAlias(cursor), at: cursor.since(token) };
 }
 
 /** Tells `((SELECT …) UNION …)` from `((SELECT …) a JOIN …)`, by what follows each inner parenthesis. */

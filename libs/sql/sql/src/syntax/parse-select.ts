@@ -5,8 +5,10 @@ import { notInViews } from "./other-dialects";
 import { parseExpressionAt, parseExpressionList } from "./parse-expression";
 import { parseSortKey, parseWindowDefinition } from "./parse-expression-parts";
 import { acceptAlias, acceptFrom } from "./parse-from";
+import { parseGrouping } from "./parse-grouping";
 import { parseWindow } from "./parse-window";
 import { SqlError } from "./sql-error";
+import { stringOf } from "./standard-operators";
 import { mapChildren } from "./traverse";
 
 /** The length limit of the lists whose analysis is quadratic. */
@@ -26,16 +28,20 @@ export function parseSelect(cursor: Cursor): ViewSelect & Pick<Query, "window" |
   const distinctOn = isOn ? cursor.parenthesized(() => parseKeys(cursor)) : [];
   const distinct = !isOn && cursor.acceptPhrase("DISTINCT");
   if (standard && !distinct && !isOn && seesQuantifier(cursor)) cursor.advance();
-  const written = cursor.list(() => parseSelectItem(cursor));
+  const written: SelectItem[] =
+    standard?.bareFromStart === cursor.token.start
+      ? [{ kind: "expression", expression: stringOf({ text: "", at: cursor.since(first) }), at: cursor.since(first) }]
+      : cursor.list(() => parseSelectItem(cursor));
   const from = acceptFrom(cursor);
   const window = !standard && cursor.accept("WINDOW") ? parseWindow(cursor) : undefined;
   const where = cursor.accept("WHERE") ? parseExpressionAt(cursor) : undefined;
-  const groupBy = cursor.accept("GROUP", "BY") ? parseKeys(cursor) : [];
+  const { groupBy, groupingSets } = cursor.accept("GROUP", "BY") ? parseGrouping(cursor) : { groupBy: [] };
+  bounded(cursor, groupBy);
   const partitionBy = !standard && cursor.accept("PARTITION", "BY") ? parseKeys(cursor) : [];
   const having = cursor.accept("HAVING") ? parseExpressionAt(cursor) : undefined;
   const items = standard ? withNamedWindows(cursor, bounded(cursor, written)) : written;
   const clauses = { distinct, distinctOn, items, from, window, where, groupBy, partitionBy, having };
-  return { kind: "select", ...clauses, at: cursor.since(first) };
+  return { kind: "select", ...clauses, ...(groupingSets && { groupingSets }), at: cursor.since(first) };
 }
 
 /**
@@ -131,11 +137,7 @@ function withNamedWindows(cursor: Cursor, items: readonly SelectItem[]): readonl
   return items.map((item) => (item.kind === "expression" ? { ...item, expression: visit(item.expression) } : item));
 }
 
-/** The expressions of GROUP BY or PARTITION BY, which may stand in one pair of parentheses. */
+/** The expressions of DISTINCT ON or PARTITION BY, which may stand in one pair of parentheses. */
 function parseKeys(cursor: Cursor): Expression[] {
-  const seesGroupingSets = () =>
-    cursor.sees("GROUPING", "SETS") || cursor.sees("ROLLUP", "(") || cursor.sees("CUBE", "(");
-  if (cursor.standard && seesGroupingSets())
-    throw notInViews("GROUPING SETS, ROLLUP and CUBE", cursor.spanOf(cursor.token), "Use UNION ALL.");
   return bounded(cursor, parseExpressionList(cursor));
 }

@@ -3,7 +3,7 @@ import { Cursor, type ParameterOf, requireDistinct } from "./cursor";
 import { createCapturedTables } from "./parse-capture";
 import { createConnector, dropConnector, showConnectors } from "./parse-connector";
 import { parseExpressionAt } from "./parse-expression";
-import { parseColumnNames } from "./parse-from";
+import { parseColumnNames, parseRelationName } from "./parse-from";
 import { acceptLiteral, parseDuration } from "./parse-literal";
 import { parseQuery, parseStandardQueryAt } from "./parse-query";
 import { parseTypeNode } from "./parse-type";
@@ -119,9 +119,16 @@ function create(cursor: Cursor): Body {
   };
 }
 
+/** A view can be in a schema, which then is a part of its name in the catalog. */
+function viewName(cursor: Cursor): Name {
+  const { text, path = [], at } = parseRelationName(cursor);
+  if (path.length > 2) throw new SqlError("A view belongs to no database. Write only its schema and its name.", at);
+  return { text, at };
+}
+
 function view(cursor: Cursor, orReplace: boolean): Body {
   const ifNotExists = cursor.acceptPhrase("IF", "NOT", "EXISTS");
-  const [name, columns, properties] = [cursor.name(), parseColumnNames(cursor), withClause(cursor)];
+  const [name, columns, properties] = [viewName(cursor), parseColumnNames(cursor), withClause(cursor)];
   cursor.expect("AS");
   return {
     kind: "createView",
@@ -198,7 +205,7 @@ function drop(cursor: Cursor): Body {
   if (isView) kind = "TABLE";
   else if (!cursor.accept("TYPE")) kind = sourceKind(cursor);
   const ifExists = cursor.acceptPhrase("IF", "EXISTS");
-  const name = cursor.name();
+  const name = isView ? viewName(cursor) : cursor.name();
   if (kind === undefined) return { kind: "dropType", name, ifExists };
   return {
     kind: "dropSource",

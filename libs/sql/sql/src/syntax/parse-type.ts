@@ -3,7 +3,7 @@
 
 import { type DatabaseMeaning, type DataType, type PrimitiveKind, Types } from "@moldau/rows";
 import type { TypeNode } from "./ast";
-import { type Cursor, requireDistinct } from "./cursor";
+import { type Cursor, isToken, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
 import { TYPE_EQUIVALENTS } from "./other-dialects";
 import { abbreviate, SqlError } from "./sql-error";
@@ -55,7 +55,11 @@ export function parseTypeNode(cursor: Cursor): TypeNode {
 
 function acceptStandardType(cursor: Cursor): TypeNode | undefined {
   const at = cursor.spanOf(cursor.token);
-  cursor.acceptPhrase("PG_CATALOG", ".");
+  // A type is found by its name, whatever its schema.
+  if (cursor.seesName() && isToken(cursor.peek(), ".")) {
+    cursor.advance();
+    cursor.advance();
+  }
   if (cursor.acceptPhrase("TIME", "WITHOUT", "TIME", "ZONE")) return { kind: "TIME", at };
   if (cursor.sees("DECIMAL") && !cursor.sees("DECIMAL", "(")) {
     cursor.advance();
@@ -130,6 +134,12 @@ function parseDecimal(cursor: Cursor): TypeNode {
   }
   if (scale > precision) throw new SqlError("The scale of a DECIMAL cannot exceed its precision.", at);
   return { kind: "DECIMAL", precision, scale, at };
+}
+
+/** Whether the node names a type that only the source database can know, such as an enum. */
+export function isUnknownType(node: TypeNode, customTypes?: ReadonlyMap<string, DataType>): boolean {
+  if (node.kind !== "CUSTOM" || node.length !== undefined || node.name === "INTERVAL") return false;
+  return ![customTypes, POSTGRESQL_TYPES, TEXT_MEANINGS].some((types) => types?.has(node.name));
 }
 
 /** The type that a node names. `customTypes` are those of CREATE TYPE. */

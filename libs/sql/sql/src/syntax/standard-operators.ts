@@ -20,6 +20,10 @@ const FUNCTIONS = {
   "~*": "TEXTICREGEXEQ",
   "!~": "TEXTREGEXEQ",
   "!~*": "TEXTICREGEXEQ",
+  "~~": "LIKE",
+  "~~*": "ILIKE",
+  "!~~": "LIKE",
+  "!~~*": "ILIKE",
   "^": "POWER",
 };
 
@@ -39,8 +43,26 @@ export function stringOf({ text, at }: Name): Literal {
 }
 
 export function operatorCall({ text, at }: Name, left: Expression, right: Expression): Expression {
-  const call = callOf(STANDARD_OPERATORS.get(text)!.name, [left, right], at);
-  return text.startsWith("!") ? { kind: "not", operand: call, at } : call;
+  const [{ name }, negated] = [STANDARD_OPERATORS.get(text)!, text.startsWith("!")];
+  if (name.endsWith("LIKE"))
+    return {
+      kind: "like",
+      negated,
+      ignoresCase: name === "ILIKE" || undefined,
+      operand: left,
+      ...patternOf(right),
+      at,
+    };
+  const call = callOf(name, [left, right], at);
+  return negated ? { kind: "not", operand: call, at } : call;
+}
+
+/** PostgreSQL prints `LIKE p ESCAPE '!'` as `~~ like_escape(p, '!'::text)`. */
+function patternOf(written: Expression): { pattern: Expression; escape?: string } {
+  const [pattern, second] = written.kind === "call" && written.name.text === "LIKE_ESCAPE" ? written.args : [];
+  const escape = second?.kind === "cast" ? second.operand : second;
+  const isCharacter = escape?.kind === "literal" && typeof escape.value === "string" && escape.value.length === 1;
+  return isCharacter ? { pattern: pattern!, escape: escape.value } : { pattern: written };
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { b: "\b", f: "\f", n: "\n", r: "\r", t: "\t" };

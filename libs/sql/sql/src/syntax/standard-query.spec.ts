@@ -8,7 +8,23 @@ it.each([
     "select 1 union select 2 intersect select 3 except all values (4)",
     "(SELECT 1 UNION (SELECT 2 INTERSECT SELECT 3)) EXCEPT ALL SELECT 4 AS COLUMN1",
   ],
-  ["select j->'a'->>0 || s->f from public.t", "SELECT TEXTCAT(JSON_MEMBER_TEXT(JSON_MEMBER(J, 'a'), 0), S->F) FROM T"],
+  [
+    "select j->'a'->>0 || s->f from public.t",
+    "SELECT TEXTCAT(JSON_MEMBER_TEXT(JSON_MEMBER(J, 'a'), 0), S->F) FROM PUBLIC.T",
+  ],
+  [
+    `select shop.sales.at.id, stream at from "shop".sales.t at where a !~~* like_escape('x', '!'::text) and b ~~ 'y'::public.e`,
+    "SELECT `AT`.ID, `STREAM` AS `AT` FROM `shop`.SALES.T AS `AT` WHERE A NOT ILIKE 'x' ESCAPE '!' AND B LIKE CAST('y' AS E) ESCAPE '\\'",
+  ],
+  [
+    "select 1 from t group by (a + 1) * 2, rollup (b, (c, d))",
+    "SELECT 1 FROM T GROUP BY GROUPING SETS (((A + 1) * 2, B, C, D), ((A + 1) * 2, B), ((A + 1) * 2))",
+  ],
+  [
+    `select position(('a') in (b collate "C")) where exists (select from t)`,
+    "SELECT POSITION('a', B) WHERE EXISTS (SELECT '' FROM T)",
+  ],
+  ["select 1 from t group by cube (a, b)", "SELECT 1 FROM T GROUP BY GROUPING SETS ((A, B), (A), (B), ())"],
   [
     "select a <> all (select b from u), trim(leading from a) as end",
     "SELECT NOT A IN (SELECT B FROM U), LTRIM(A) AS `END`",

@@ -1,4 +1,4 @@
-import type { Call, Expression, Name, SortKey, TableExpression, ViewQuery, ViewSelect } from "./ast";
+import type { Call, Expression, SortKey } from "./ast";
 
 /** A copy of the node with each direct subexpression replaced, in the order of the text. */
 export function mapChildren(node: Expression, map: (child: Expression) => Expression): Expression {
@@ -92,50 +92,4 @@ export function descendantsOf(node: Expression, found: Expression[] = []): Expre
 /** Whether a call of CONCAT was written as `a || b`. */
 export function isConcatenationOperator(node: Expression): node is Call {
   return node.kind === "call" && node.name.at.source.text.startsWith("||", node.name.at.start);
-}
-
-/**
- * The distinct streams, tables and topics that a query reads, also in subqueries. `local` holds the names that WITH defines,
- * which are skipped.
- */
-export function relationsOf(query: ViewQuery): Name[] {
-  const found = new Map<string, Name>();
-  const search = (expressions: readonly (Expression | undefined)[], local: readonly string[]): void => {
-    for (const node of expressions.flatMap((each) => (each ? descendantsOf(each) : [])))
-      if (node.kind === "subquery") visit(node.query, local);
-  };
-  const visit = (node: ViewQuery | ViewSelect | TableExpression, local: readonly string[]): void => {
-    switch (node.kind) {
-      case "viewQuery": {
-        const names = [...local];
-        for (const { name, query: inner } of node.common) {
-          visit(inner, names);
-          names.push(name.text);
-        }
-        node.terms.forEach((term) => visit(term, names));
-        return search(
-          node.orderBy.map(({ expression }) => expression),
-          names,
-        );
-      }
-      case "select": {
-        node.from.forEach((table) => visit(table, local));
-        const items = node.items.map((item) => (item.kind === "expression" ? item.expression : undefined));
-        return search([...node.distinctOn, ...items, node.where, ...node.groupBy, node.having], local);
-      }
-      case "subquery":
-        return visit(node.query, local);
-      case "function":
-        return search([node.call], local);
-      case "name":
-        if (!local.includes(node.name.text) && !local.includes(node.name.text.toUpperCase()))
-          found.set(node.name.text, node.name);
-        return;
-      default:
-        [node.left, node.right].forEach((side) => visit(side, local));
-        return search([node.on], local);
-    }
-  };
-  visit(query, []);
-  return [...found.values()];
 }

@@ -6,6 +6,7 @@ import { parseArrayText } from "../../values/meanings";
 import { standardConverterOf } from "../../values/standard-casts";
 import { bound, nullable, strict, type VariantsByName, viewVariant } from "../definition";
 import { regexpTest } from "../scalar/regexp";
+import { ageFunctions } from "./age";
 import { arrayOperators } from "./arrays";
 import { jsonFunctions } from "./json";
 import { jsonBuilders } from "./json-builders";
@@ -60,7 +61,13 @@ const FUNCTIONS: VariantsByName = {
 };
 
 /** They follow the other variants of their names, which therefore win a tie. */
-const OF_VIEWS: VariantsByName = { ...arrayOperators, ...jsonBuilders, ...textPatternFunctions, TO_CHAR: numberToChar };
+const OF_VIEWS: VariantsByName = {
+  ...ageFunctions,
+  ...arrayOperators,
+  ...jsonBuilders,
+  ...textPatternFunctions,
+  TO_CHAR: numberToChar,
+};
 
 export function standardFunction(name: string): VariantsByName[string] | undefined {
   const variantsIn = (table: VariantsByName) => (Object.hasOwn(table, name) ? table[name]! : []);

@@ -20,7 +20,7 @@ function atPath(json: string, steps: Steps): string | undefined {
   return part;
 }
 
-function unquoted(json: string | undefined): string | null {
+export function unquoted(json: string | undefined): string | null {
   if (json === undefined || json === "null") return null;
   return jsonKindOf(json) === "string" ? (JSON.parse(json) as string) : json;
 }

@@ -184,6 +184,8 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
 }
 
 function fractionOf(node: Expression): Value {
+  // PostgreSQL prints a fraction with a cast.
+  if (node.kind === "cast" && node.type.kind === "DOUBLE") return fractionOf(node.operand);
   if (node.kind === "array") return node.elements.map(fractionOf);
   const value =
     node.kind === "literal" && node.type && isNumeric(node.type)

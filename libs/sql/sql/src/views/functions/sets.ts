@@ -1,4 +1,4 @@
-// The functions that return a set of rows: GENERATE_SERIES and UNNEST.
+// The functions that return a set of rows: GENERATE_SERIES, UNNEST, and those of `json-sets.ts`.
 import {
   type DataType,
   Decimal,
@@ -19,6 +19,7 @@ import type { List } from "../../values/compare";
 import { converterOf } from "../../values/convert";
 import { isInterval, meaningOf } from "../../values/meanings";
 import type { NodeOf } from "../logical/nodes";
+import { jsonSetOf } from "./json-sets";
 
 interface CompiledSet {
   readonly type: DataType;
@@ -26,10 +27,12 @@ interface CompiledSet {
   valuesOf(this: void, row: Row): Iterable<Value>;
 }
 
-/** An operator's own function named UNNEST takes precedence. */
+/** An operator's own function takes precedence, unless it is named GENERATE_SERIES. */
 export function isSetCall(node: Expression, functions: FunctionRegistry): node is Call {
   if (node.kind !== "call" || node.distinct || node.filter || node.orderBy) return false;
-  return node.name.text === "GENERATE_SERIES" || (node.name.text === "UNNEST" && !functions.find("UNNEST"));
+  const { text } = node.name;
+  if (text === "GENERATE_SERIES") return true;
+  return (text === "UNNEST" || jsonSetOf(text) !== undefined) && !functions.find(text);
 }
 
 /** Any other call is a set of one value, as in `FROM now()`. @throws SqlError */
@@ -39,6 +42,16 @@ export function compileSet(call: Expression, compiler: Compiler): CompiledSet {
     return { type, valuesOf: (row) => [evaluate(row)] };
   }
   const { name, args, at } = call;
+  const ofJson = jsonSetOf(name.text);
+  if (ofJson) {
+    const json = args.length === 1 ? compiler.value(args[0]!) : undefined;
+    if (json?.type.kind !== "STRING") throw new SqlError("This function takes one JSON value.", at);
+    const valuesOf = (row: Row) => {
+      const text = json.evaluate(row) as string | null;
+      return text === null ? [] : ofJson.valuesOf(text);
+    };
+    return { type: ofJson.type, valuesOf: compiler.guarded(call, valuesOf, []) };
+  }
   if (name.text === "UNNEST") {
     const array = args.length === 1 ? compiler.value(args[0]!) : undefined;
     if (array?.type.kind !== "ARRAY" || array.type.element.kind === "ARRAY")

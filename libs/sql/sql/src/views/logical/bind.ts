@@ -7,13 +7,16 @@ import { columnsIn, idOf } from "../../analysis/inputs";
 import { isSystemColumn, rowFieldsOf, type Source } from "../../catalog";
 import type { QueryContext } from "../../planner/context";
 import {
+  aliasOf,
   callOf,
   type Expression,
   type JoinedTables,
   type Name,
   type NamedQuery,
+  namesCommon,
   notInViews,
   quoteName,
+  type RelationName,
   type Span,
   SqlError,
   type TableExpression,
@@ -152,8 +155,8 @@ export class Binder {
     });
   }
 
-  private relation(name: Name, alias: Name, { common }: Surroundings): Ordered {
-    const index = common.findLastIndex((each) => [name.text, name.text.toUpperCase()].includes(each.name.text));
+  private relation(name: RelationName, alias: Name, { common }: Surroundings): Ordered {
+    const index = common.findLastIndex((each) => namesCommon(name, each.name.text));
     const named = common[index];
     const source = withName(name.text, this.sources, (each) => each.name)[0]!;
     if (named) return this.subquery({ ...named, name: alias }, { common: common.slice(0, index), outer: named.outer });
@@ -211,7 +214,7 @@ export class Binder {
     this.countRelation(table.name);
     return productOfOne(
       table.kind === "name"
-        ? this.relation(table.name, table.alias ?? table.name, around)
+        ? this.relation(table.name, aliasOf(table), around)
         : this.subquery(table, { common: around.common, outer: outOfReach(around.outer) }),
     );
   }

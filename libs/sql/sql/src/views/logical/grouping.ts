@@ -3,7 +3,7 @@ import { Types } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
 import { checkKeyType } from "../../catalog";
 import type { FunctionRegistry } from "../../functions";
-import { type Call, callOf, childrenOf, type Expression, rewrite, SqlError } from "../../syntax";
+import { type Call, callOf, childrenOf, descendantsOf, type Expression, rewrite, SqlError } from "../../syntax";
 import { hasLooseEquality } from "../../values/meanings";
 import { compileOverRows, needsAllRows } from "../functions/over-rows";
 import type { Columns } from "./columns";
@@ -90,9 +90,26 @@ export function aggregation(from: ViewNode, { groupBy, calls, later, isDerived }
       const id = idOf(node);
       const result = node.kind === "literal" ? undefined : results.get(id);
       if (!result && node.kind === "column" && ungrouped.has(id) && !isDerived(id))
-        throw new SqlError(`Column ${node.name} must be in GROUP BY or in an aggregate function.`, node.at);
+        throw (
+          unknownFunctionIn(expression, columns) ??
+          new SqlError(`Column ${node.name} must be in GROUP BY or in an aggregate function.`, node.at)
+        );
       return result && { ...result.reference, at: node.at };
     });
   const keyFor = (expression: Expression): Expression => results.get(idOf(expression))!.reference;
   return { node: grouped(from, keys, computedCalls, columns), lift, keyFor };
+}
+
+/** An aggregate function that is not supported counts as a scalar one, so the error would otherwise blame GROUP BY. */
+function unknownFunctionIn(expression: Expression, columns: Columns): SqlError | undefined {
+  for (const node of descendantsOf(expression)) {
+    try {
+      if (node.kind === "call" && !isAggregate(node, columns.context.functions) && node.name.text !== "GROUPING")
+        columns.typeOf(node);
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      if (error.reason.startsWith("Unknown function")) return error;
+    }
+  }
+  return undefined;
 }

@@ -1,6 +1,7 @@
 // The tables in FROM that can use the columns of the tables before them: functions, and subqueries with LATERAL.
 import { columnsIn } from "../../analysis/inputs";
 import { type Expression, type FunctionTable, notInViews, type SortKey, type Span } from "../../syntax";
+import { jsonColumnsOf } from "../functions/json-sets";
 import { isNull } from "./build";
 import type { Columns } from "./columns";
 import { lookup, withOuterRows } from "./correlation";
@@ -59,13 +60,22 @@ export function withFunction(table: FunctionTable, call: Expression, attachment:
   const { name, hasOrdinality, at } = table;
   if (outer && !(outer.on?.kind === "literal" && outer.on.value === true))
     throw notInViews("this condition in the LEFT JOIN of a function", at, "Write ON TRUE, or use a subquery.");
-  const expansion = expansionOf([call], columns, outer !== undefined);
+  const isBuiltIn = call.kind === "call" && !columns.context.functions.find(call.name.text);
+  const outputs = (isBuiltIn && jsonColumnsOf(call)) || [{ name: name.text, call }];
+  const expansion = expansionOf(
+    outputs.map((each) => each.call),
+    columns,
+    outer !== undefined,
+  );
   const { values, ordinal, order } = expansion;
   const named = [
-    { name: name.text, column: values[0]! },
+    ...outputs.map((each, index) => ({ name: each.name, column: values[index]! })),
     ...(hasOrdinality ? [{ name: "ORDINALITY", column: ordinal }] : []),
   ];
   const scope = aliased(named, name, table.columns);
+  // The name of a function with one column also stands for its value.
+  if (outputs[0]!.name !== name.text && scope.length === 1 && scope[0]!.name !== name.text)
+    scope.push({ ...scope[0]!, name: name.text, isHidden: true });
   if (!resolver.usesOuter([call]))
     return extending(attachment, [call], { scope, order }, (node) => expansion.attach(node, asWritten));
   if (outer) throw notInViews("columns of an outer query in the LEFT JOIN of a function", at, "Use an inner join.");

@@ -11,9 +11,11 @@ import {
   notInViews,
   SqlError,
 } from "../../syntax";
+import { isAge, withAgeParts } from "./age";
 import { isNull } from "./build";
 import { clockOf, type Derived, type Lift, withoutClock } from "./clock";
 import type { Columns } from "./columns";
+import { withComparedEnums, withEnumType } from "./enum-casts";
 import { matchOf, type Named, ofRelation } from "./names";
 import { nodesOf, outputOf, type ViewColumn, type ViewNode } from "./nodes";
 
@@ -95,6 +97,9 @@ export class Resolver {
           scope.map(({ name }) => name),
         );
       }
+      // With one argument, AGE counts until the start of today.
+      if (isAge(node, columns.context.functions) && node.args.length === 1)
+        return visit({ ...node, args: [callOf("CURRENT_DATE", [], node.at), ...node.args] }, false);
       if (node.kind === "call" && node.args.length === 0) {
         if (!isOnce && VOLATILE.test(node.name.text))
           throw notInViews(
@@ -119,8 +124,14 @@ export class Resolver {
       if (row) return mapChildren(node, (child) => (child.at === row.at ? row : visit(child, false)));
       if (node.kind === "window" && node.base)
         throw new SqlError(`Window ${node.base.text} is not defined.`, node.base.at);
-      if (node.kind !== "subquery")
-        return mapChildren(node, (child) => visit(child, isTest && node.kind === "logical"));
+      if (node.kind === "cast") {
+        const typed = withEnumType(node, () => scope.map(({ column }) => column.type), columns);
+        if (typed !== node) return typed;
+      }
+      if (node.kind !== "subquery") {
+        const resolved = mapChildren(node, (child) => visit(child, isTest && node.kind === "logical"));
+        return withAgeParts(withComparedEnums(resolved, columns), columns.context.functions);
+      }
       const subquery = { ...node, operand: node.operand && this.resolve(node.operand, scope) };
       // The same text can name other tables in each ON.
       const key = `${isTest} ${scope.length} ${scope[0]?.column.id} ${idOf(subquery)}`;

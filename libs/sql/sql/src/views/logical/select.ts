@@ -23,6 +23,7 @@ import type { Lift } from "./clock";
 import type { Columns } from "./columns";
 import { correlate, type Correlation, correlationOf, lookup, withInnerKeys } from "./correlation";
 import { aggregatesIn, aggregation, grouped } from "./grouping";
+import { aggregationBySets } from "./grouping-sets";
 import { completed, withOrderedAggregates, withOrderedWindows } from "./inherited-order";
 import { conjunctsOf, converted, innerJoins } from "./joins";
 import { type Bound, defaultNameOf, matchOf, type Named, ofRelation, withName } from "./names";
@@ -203,10 +204,13 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
   const rows = joinedOf({ inputs: [...domain, ...product.inputs], conditions }, resolver, columns);
   const calls = aggregatesIn(later, columns.context.functions);
   const empty = context.isScalar && having.length === 0 ? resultWithoutRows(outputs[0]!, calls) : undefined;
+  const sets = select.groupingSets;
+  if (sets && correlation.keys.length > 0)
+    throw notInViews("grouping sets in a subquery that uses an outer query", select.at, "Join with the subquery.");
   // GROUP BY and HAVING.
   const stage: Stage =
-    groupBy.length + having.length + calls.length > 0
-      ? withGroups(rows, { groupBy, calls, later, correlation, empty }, context)
+    sets || groupBy.length + having.length + calls.length > 0
+      ? withGroups(rows, { groupBy, sets, calls, later, correlation, empty }, context)
       : { node: rows, lift: asWritten, correlation };
   const inner = stage.correlation.keys.map((key) => key.inner);
   let node = having.reduce(
@@ -259,6 +263,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
 
 interface Groups {
   readonly groupBy: readonly Expression[];
+  readonly sets: ViewSelect["groupingSets"];
   readonly calls: readonly Call[];
   readonly later: readonly Expression[];
   readonly correlation: Correlation;
@@ -267,7 +272,7 @@ interface Groups {
 
 function withGroups(
   rows: ViewNode,
-  { groupBy, calls, later, correlation, empty }: Groups,
+  { groupBy, sets, calls, later, correlation, empty }: Groups,
   { resolver, columns }: SelectContext,
 ): Stage {
   const outerCall = calls.find((call) => resolver.usesOnlyOuter(call));
@@ -279,7 +284,9 @@ function withGroups(
     later,
     isDerived: resolver.isDerived,
   };
-  const { node, lift, keyFor } = aggregation(resolver.provide(rows, [...groupBy, ...calls]), grouping, columns);
+  const from = resolver.provide(rows, [...groupBy, ...calls]);
+  if (sets) return { ...aggregationBySets(from, grouping, sets, columns), correlation };
+  const { node, lift, keyFor } = aggregation(from, grouping, columns);
   const byGroups = withInnerKeys(correlation, keyFor);
   if (groupBy.length > 0 || correlation.keys.length === 0) return { node, lift, correlation: byGroups };
   if (empty !== undefined)

@@ -1,0 +1,140 @@
+// dbt builds a project through the PostgreSQL port of a server that is not the leader. Its models must equal PostgreSQL's results
+// for the same text, also after changes of the rows and of the models. PostgreSQL then reads one of them with postgres_fdw.
+import { execFile, spawnSync } from "node:child_process";
+import { cpSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Client } from "pg";
+import { eventually } from "../../../support/cluster";
+import { findPostgres } from "../../../support/connect/postgres-server";
+import { describeUnless } from "../../../support/suites";
+import { Site, urlOf, WAIT } from "../view-copies/site";
+
+const DBT = process.env.DBT ?? "dbt";
+const MODELS = ["loans", "loans_by_genre", "topics"];
+
+const LIBRARY = `
+  CREATE TYPE genre AS ENUM ('poetry', 'crime', 'atlas');
+  CREATE TABLE "Book" (id INT PRIMARY KEY, title TEXT, genre genre, facts JSONB);
+  CREATE SCHEMA desk;
+  CREATE TABLE desk.loans (id INT PRIMARY KEY, book_id INT, lent DATE, returned TIMESTAMP);
+  INSERT INTO "Book" SELECT n, 'Volume ' || n, (enum_range(NULL::genre))[n % 4], jsonb_build_object('topics', ARRAY['t' || n % 3, 'all'], 'pages', n * 10)
+    FROM generate_series(1, 12) n;
+  INSERT INTO desk.loans SELECT n, 1 + n % 12, DATE '2023-12-25' + n * 3, TIMESTAMP '2024-01-31 10:30:00.25' + n * n % 400 * INTERVAL '23 hours'
+    FROM generate_series(1, 200) n`;
+
+/** PostgreSQL prints them, and the port gets that text. */
+const PRINTED_VIEWS = [
+  `SELECT at.id, at.genre FROM "Book" at WHERE title NOT ILIKE '%!_1%' ESCAPE '!' AND title LIKE 'V%' AND genre IN ('crime', 'atlas') AND genre > 'poetry'`,
+  `SELECT b.id, f.key, f.value FROM "Book" b, jsonb_each(b.facts) f`,
+  `SELECT id, age(returned, lent)::text AS kept, extract(epoch FROM age(lent, returned)) AS seconds, age(returned, lent) > '1 mon' AS is_late FROM desk.loans`,
+  `SELECT genre, id % 2 AS odd, grouping(genre, id % 2) AS level, sum(id) FROM "Book" GROUP BY CUBE (genre, id % 2)`,
+];
+
+const site = new Site({ isSplit: true, sharesDatabase: true });
+const project = join(site.folder, "project");
+
+async function rows(url: string, text: string): Promise<string[]> {
+  const client = new Client(url);
+  await client.connect();
+  try {
+    const result = await client.query({ text, types: { getTypeParser: () => String }, rowMode: "array" });
+    return result.rows.map((row) => JSON.stringify(row)).sort();
+  } finally {
+    await client.end();
+  }
+}
+
+const inPostgres = (text: string) => rows(urlOf(site.source), text);
+const onPort = (text: string) => rows(`postgresql://dbt@127.0.0.1:${site.serverPort}/postgres`, text);
+
+async function expectSameRows(view: string): Promise<void> {
+  const expected = await inPostgres(`SELECT * FROM ${view}`);
+  expect(expected).not.toEqual([]);
+  await eventually(async () => expect(await onPort(`SELECT * FROM ${view}`)).toEqual(expected), WAIT);
+}
+
+function dbt(...args: string[]): Promise<string> {
+  const env = { ...process.env, PGPORT: `${site.serverPort}`, DBT_PROFILES_DIR: project, DBT_USE_COLORS: "false" };
+  return new Promise((resolve) =>
+    execFile(DBT, args, { cwd: project, env }, (_, out, errors) => resolve(out + errors)),
+  );
+}
+
+/** Runs the project, and gives PostgreSQL views with the text that dbt has compiled. */
+async function build(variables = "{}"): Promise<void> {
+  expect(await dbt("run", "--vars", variables)).toContain(`PASS=${MODELS.length} WARN=0 ERROR=0`);
+  await site.source.query("DROP SCHEMA IF EXISTS reports CASCADE; CREATE SCHEMA reports");
+  for (const model of MODELS) {
+    const query = readFileSync(join(project, "target/compiled/library/models", `${model}.sql`), "utf8");
+    await site.source.query(`CREATE VIEW reports.${model} AS ${query}`);
+    await expectSameRows(`reports.${model}`);
+  }
+}
+
+const queryIds = async () => (await site.servers[0]!.get("/graph")).match(/CVAS_REPORTS\w+/g)!.sort();
+
+const obstacle = findPostgres()
+  ? spawnSync(DBT, ["--help"]).status !== 0 && "dbt is not installed"
+  : "PostgreSQL is not installed";
+
+describeUnless(obstacle)("dbt", () => {
+  beforeAll(async () => {
+    cpSync(join(__dirname, "project"), project, { recursive: true });
+    await site.start();
+    await site.source.query(LIBRARY);
+    await site.moldau(0, "capture", "create", "library", urlOf(site.source));
+    await site.sql("CREATE TABLES FROM CAPTURE library;");
+  });
+  afterAll(() => site.stop());
+
+  test("builds models as views that follow the database", async () => {
+    await build();
+    await site.source.query(
+      `UPDATE "Book" SET genre = 'crime', facts = '{"topics": ["new"]}' WHERE id < 4; DELETE FROM desk.loans WHERE id % 7 = 0`,
+    );
+    for (const model of MODELS) await expectSameRows(`reports.${model}`);
+  });
+
+  test("tests pass, and fail for a row that violates them", async () => {
+    expect(await dbt("test")).toContain("PASS=3 WARN=0 ERROR=0");
+    await site.source.query("UPDATE desk.loans SET book_id = 99 WHERE id = 1");
+    await expectSameRows("reports.loans");
+    expect(await dbt("test")).toContain("PASS=2 WARN=0 ERROR=1");
+  });
+
+  test("keeps the queries of unchanged models, and replaces the others", async () => {
+    const before = await queryIds();
+    await build("{first: 50}");
+    expect(before.filter((id) => !id.startsWith("CVAS_REPORTS_LOANS_") || id.includes("GENRE"))).toEqual(
+      (await queryIds()).filter((id) => before.includes(id)),
+    );
+    await build("{with_dates: true}");
+  });
+
+  test.each(PRINTED_VIEWS.map((query, index) => [`printed_${index}`, query]))(
+    "accepts the text of %s",
+    async (view, query) => {
+      await site.source.query(`CREATE VIEW ${view} AS ${query}`);
+      const [printed] = await inPostgres(`SELECT pg_get_viewdef('${view}')`);
+      await onPort(`CREATE VIEW public.${view} AS ${(JSON.parse(printed!) as string[])[0]}`);
+      await expectSameRows(view);
+    },
+  );
+
+  test("postgres_fdw imports and reads the models", async () => {
+    await site.source.query(`
+      CREATE EXTENSION postgres_fdw;
+      CREATE SERVER moldau FOREIGN DATA WRAPPER postgres_fdw OPTIONS (host '127.0.0.1', port '${site.serverPort}', dbname 'postgres');
+      CREATE USER MAPPING FOR CURRENT_USER SERVER moldau OPTIONS (user 'dbt');
+      CREATE SCHEMA far;
+      IMPORT FOREIGN SCHEMA reports FROM SERVER moldau INTO far`);
+    for (const query of [
+      "SELECT * FROM @.loans WHERE id = ANY ('{60,61}') OR lent > '2025-01-01'",
+      "SELECT t.topic, count(*) FROM @.loans l JOIN @.topics t ON t.id = l.book_id WHERE topic LIKE 't%' GROUP BY 1",
+      "SELECT id FROM @.loans ORDER BY id DESC LIMIT 3",
+    ])
+      expect(await inPostgres(query.replaceAll("@", "far"))).toEqual(
+        await inPostgres(query.replaceAll("@", "reports")),
+      );
+  });
+});
