@@ -58,7 +58,11 @@ function Verdict({ status, sentence, others, checks, isBrief }: Health & { isBri
           ))}
         </ul>
       )}
-      {(!isBrief || status !== "healthy") && <a href={href(["traces"])}>Slow and failed requests</a>}
+      {(!isBrief || status !== "healthy") && (
+        <a class="slow-requests" href={href(["traces"])}>
+          Slow and failed requests
+        </a>
+      )}
     </section>
   );
 }

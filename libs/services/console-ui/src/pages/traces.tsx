@@ -83,7 +83,7 @@ async function sample(): Promise<void> {
 }
 
 export function TracesPage() {
-  const { topic, query, connector } = useRoute().query;
+  const { topic, query, connector, q } = useRoute().query;
   const filter = { topic, query, connector };
   const scope = Object.entries(filter)
     .flatMap(([kind, name]) => (name ? `${kind} ${name}` : []))
@@ -103,7 +103,7 @@ export function TracesPage() {
         notice={(page) => (
           <>
             <Problems {...page} />
-            <Causes {...page} />
+            {!q && <Causes {...page} />}
           </>
         )}
         columns={columns}
