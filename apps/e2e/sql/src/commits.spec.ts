@@ -57,17 +57,12 @@ describe("with a capture", () => {
   it("shows one commit to a query that reads several views, on each server", async () => {
     const text = "SELECT t.n - s.n - (SELECT COUNT(*) FROM unfilled) AS surplus FROM total t, sizes s";
     const clients = postgresPorts.map((port) => new Client({ host: "127.0.0.1", port, user: "test" }));
-    const responses: { surplus: string; notices: string; tookMs: number }[] = [];
+    const responses: { surplus: string }[] = [];
     for (const client of clients) await client.connect();
     let isWriting = true;
     const reading = clients.map(async (client) => {
-      const notices: (string | undefined)[] = [];
-      client.on("notice", ({ message }) => notices.push(message));
-      do {
-        const startMs = performance.now();
-        const { surplus } = (await client.query<{ surplus: string }>(text)).rows[0]!;
-        responses.push({ surplus, notices: notices.splice(0).join(), tookMs: performance.now() - startMs });
-      } while (isWriting);
+      do responses.push((await client.query<{ surplus: string }>(text)).rows[0]!);
+      while (isWriting);
       await client.end();
     });
     for (let step = 1; step <= 10; step++) {
@@ -78,10 +73,7 @@ describe("with a capture", () => {
     }
     isWriting = false;
     await Promise.all(reading);
-    // As the manual says, a query waits 2 seconds for a view that is behind, and then warns. A slow machine can cause that.
-    const timely = responses.filter(({ notices, tookMs }) => tookMs < 2_000 || !notices.includes("different commits"));
-    expect(timely.filter(({ surplus, notices }) => surplus !== "0" || notices !== "")).toEqual([]);
-    expect(timely.length).toBeGreaterThan(responses.length / 2);
+    expect(responses.filter(({ surplus }) => surplus !== "0")).toEqual([]);
     expect(await sql.rows(`${text};`)).toEqual([[0]]);
     expect(await sql.rows("SELECT SUM(size) OVER (ORDER BY id) AS s FROM filled ORDER BY s LIMIT 2;")).toEqual([
       [1],
@@ -97,6 +89,9 @@ describe("with a capture", () => {
     await warns("sizes", "lines was truncated.");
     await warns("total", undefined);
     expect(await sql.rows("SELECT * FROM sizes;")).toEqual([[599, 599]]);
+    await expect(sql.rows("SELECT t.n, s.n AS m FROM total t, sizes s;")).rejects.toThrow(
+      /different commits.*lines was truncated/,
+    );
     await shop.commit();
     await returns("SELECT * FROM sizes;", [[598, 598]]);
     await warns("sizes", undefined);
@@ -166,7 +161,7 @@ it("warns while a capture leaves a table out", async () => {
   await warns("frozen", undefined);
 });
 
-it("warns the readers of those views that started after retention had deleted rows", async () => {
+it("rejects the readers of those views that started after retention had deleted rows", async () => {
   const database = await new Database(fixture, sql, "plain").create(["users"], { isCaptured: false });
   await database.write("users", [1, 0], [2, 0]);
   await sql.run("CREATE VIEW early AS SELECT COUNT(*) AS n FROM users;");
@@ -175,7 +170,8 @@ it("warns the readers of those views that started after retention had deleted ro
   expect(JSON.stringify(await sql.run("CREATE VIEW late AS SELECT COUNT(*) AS n FROM users;"))).toContain(
     "moldau capture adopt",
   );
-  for (const name of ["late", "users"]) await warns(name, "moldau capture adopt");
+  await expect(sql.rows("SELECT * FROM late;")).rejects.toThrow("moldau capture adopt");
+  await warns("users", "moldau capture adopt");
   await warns("early", undefined);
 });
 
@@ -212,12 +208,10 @@ it("computes a view again that has missed deletes, or whose source has gained pa
   await returns("SELECT * FROM worth;", [[9]]);
 });
 
-it.each([
-  { name: "logged", policy: "delete" },
-  { name: "shared", policy: "compact" },
-])("offers a copy the columns of a replaced $name view only together with its new rows", async ({ name, policy }) => {
+it("offers a copy the columns of a replaced view only together with its new rows", async () => {
+  const name = "copied";
   const table = `${name}_items`;
-  const store = await new Database(fixture, sql, name).create([table], { configs: { "cleanup.policy": policy } });
+  const store = await new Database(fixture, sql, name).create([table]);
   await sql.run(`CREATE VIEW ${name} AS SELECT id, n FROM ${table};`);
   await store.write(table, [1, 1]);
   await store.commit();

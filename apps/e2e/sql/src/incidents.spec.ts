@@ -67,7 +67,7 @@ it("a column of a captured table that was renamed", async () => {
   await sql.run(declare("cat"));
   await write({ id: 1, category: "tea" });
   await remedied("missing_column", incidentsOf("KINDS"), async () => {
-    expect(await sql.warningOf("SELECT * FROM kinds;")).toContain("PRODUCTS no longer have the column CAT");
+    await expect(sql.rows("SELECT * FROM kinds;")).rejects.toThrow("PRODUCTS no longer have the column CAT");
     // An incident stays with the topics that its query has declared.
     await eventually(async () => {
       const { workloads } = (await fixture.admin.describeWorkloads())!;

@@ -236,11 +236,13 @@ it.each([
 it("sends a notice for a view that is out of date, and tells a prepared statement that its view has changed", async () => {
   const notices: unknown[] = [];
   client.on("notice", ({ severity, message }) => notices.push([severity, message]));
-  await sql.run("CREATE VIEW shares AS SELECT id, 1 / (id - 1) AS share FROM customers;");
+  await sql.run("CREATE VIEW shares AS SELECT id, 1 / id AS share FROM customers;");
+  await rows("SELECT * FROM shares");
+  await sql.run(`PAUSE ${(await sql.writerOf("SHARES")).id};`);
   const prepared = { name: "shares", text: "SELECT * FROM shares" };
   await eventually(async () => {
     await client.query(prepared);
-    expect(notices).toContainEqual(["WARNING", expect.stringContaining("could not be computed")]);
+    expect(notices).toContainEqual(["WARNING", expect.stringContaining("is paused")]);
   });
   await sql.run("DROP VIEW shares; CREATE VIEW shares WITH (kafka_topic='other') AS SELECT id, name FROM customers;");
   await expect(client.query(prepared)).rejects.toMatchObject({ code: "0A000", routine: "RevalidateCachedQuery" });

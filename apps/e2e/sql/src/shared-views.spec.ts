@@ -61,30 +61,54 @@ it("publishes views and their dependents at commits, and holds back only those o
   expect([(await valuesOf("UNFILLED")).length, await changelogsOf("shop")]).toEqual([4, []]);
 });
 
-it("follows the new type of a column when the same statement is run again, or warns that it cannot", async () => {
+const rejects = (sql: SqlCaller, name: string, cause: RegExp) =>
+  eventually(() => expect(sql.rows(`SELECT * FROM ${name};`)).rejects.toThrow(cause));
+
+it("rejects reads while a row is invalid, also after RESUME, and follows a wider column by itself", async () => {
   const { sql, database } = await open("typed", ["meters"]);
-  const statements = {
-    metered: "SELECT CAST(SUM(n) AS DECIMAL(20, 0)) AS n FROM meters",
-    listed: "SELECT id, n FROM meters",
-    counted: "SELECT COUNT(*) AS n FROM meters",
-  };
-  const replace = async (name: keyof typeof statements) =>
-    JSON.stringify(await sql.run(`CREATE OR REPLACE VIEW ${name} AS ${statements[name]};`));
-  for (const name of ["metered", "listed", "counted"] as const) await replace(name);
+  await sql.run(`
+    CREATE VIEW listed AS SELECT id, n FROM meters;
+    CREATE VIEW metered AS SELECT SUM(n) AS n FROM listed;
+    CREATE VIEW counted AS SELECT COUNT(*) AS n FROM meters;`);
   await database.write("meters", [1, 5], [2, 5_000_000_000]);
   await database.commit();
-  await returns(sql, "SELECT * FROM metered;", [[5]]);
+  await returns(sql, "SELECT * FROM counted;", [[2]]);
+  await sql.run(`RESUME ${(await sql.writerOf("LISTED")).id};`);
+  await Promise.all(["listed", "metered"].map((name) => rejects(sql, name, /cannot be read.*the column METERS\.N\./)));
+
   await sql.run(
     "CREATE OR REPLACE TABLE meters (id INT PRIMARY KEY, n BIGINT) WITH (kafka_topic='typed.meters', change_format='debezium');",
   );
-
-  expect(await replace("metered")).not.toContain("is unchanged");
   await returns(sql, "SELECT * FROM metered;", [[5_000_000_005]]);
-  expect(await replace("listed")).toContain("still reads METERS.N with its former type");
-  for (const name of ["metered", "counted"] as const) {
-    const response = await replace(name);
-    expect([response.includes("is unchanged"), response.includes("former type")]).toEqual([true, false]);
-  }
+  await warns(sql, "metered", undefined);
+  expect((await sql.writerOf("COUNTED")).id).toBe("CVAS_COUNTED_2");
+});
+
+it("pauses only the view that exceeds its budget, until it is replaced", async () => {
+  // The budget is about 200,000 rows, and the join has 600 × 600 pairs.
+  const { sql, database } = await open("costly", ["rentals", "payments"], { viewBudgetPercent: 1 });
+  const rows = Array.from({ length: 600 }, (_, id): [number, number] => [id, 1]);
+  for (const table of ["rentals", "payments"]) await database.write(table, ...rows);
+  await database.commit();
+  const spent = (column: string) =>
+    sql.run(
+      `CREATE OR REPLACE VIEW spent AS SELECT COUNT(*) AS n FROM rentals r JOIN payments p ON p.${column} = r.${column} AND p.id >= r.id;`,
+    );
+  await Promise.all([spent("n"), sql.run("CREATE VIEW rented AS SELECT COUNT(*) AS n FROM rentals;")]);
+  await rejects(sql, "spent", /exceeded its budget.*moldau\.views\.budget\.percent/);
+  await returns(sql, "SELECT * FROM rented;", [[600]]);
+  await spent("id");
+  await returns(sql, "SELECT * FROM spent;", [[600]]);
+});
+
+it("rejects a view that lacks the rows of an inheriting table, also if that appears later", async () => {
+  const { sql, database } = await open("heirs", ["bills", "old_bills"]);
+  await sql.run("CREATE VIEW billed AS SELECT COUNT(*) AS n FROM bills;");
+  await database.commit({}, { "heirs.bills": ["heirs.old_bills"] });
+  await rejects(sql, "billed", /heirs\.old_bills INHERITS/);
+  await expect(sql.run("CREATE VIEW own_bills AS SELECT id, n FROM bills;")).rejects.toThrow("UNION ALL");
+  await sql.run("CREATE VIEW all_bills AS SELECT id, n FROM bills UNION ALL SELECT id, n FROM old_bills;");
+  await returns(sql, "SELECT * FROM all_bills;", []);
 });
 
 it("continues beside a view that is paused or cannot be written, also with its state on disk", async () => {

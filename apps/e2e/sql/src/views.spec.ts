@@ -28,7 +28,7 @@ it("computes a view from the beginning, serves it, and reports a value that cann
   expect(await sql.warningOf("SELECT * FROM sales;")).toBeUndefined();
 
   await sql.run("INSERT INTO items VALUES ('tea', 0);");
-  await eventually(async () => expect(await sql.warningOf("SELECT * FROM sales;")).toContain("could not be computed"));
+  await eventually(() => expect(sql.rows("SELECT * FROM sales;")).rejects.toThrow("could not be computed"));
   await sql.run("DROP VIEW sales;");
   expect(await fixture.topics()).not.toContain("SALES");
 });

@@ -6,6 +6,8 @@ export interface TableId {
   readonly name: string;
   /** The partitioned tables above a partition. Their exclusions and masks also apply to the partition. */
   readonly ancestors?: readonly TableId[] | undefined;
+  /** The qualified names of the tables that inherit from this one. Its queries include their rows, but its events do not. */
+  readonly heirs?: readonly string[] | undefined;
 }
 
 export interface Column {

@@ -270,6 +270,11 @@ async function fieldsOf(
  * has dropped stays, and is NULL.
  */
 export function afterColumnsOf(old: Source, columns: readonly Column[]): Column[] {
-  const kept = old.columns.map((column) => columns.find(({ name }) => name === column.name) ?? column);
-  return [...kept, ...columns.filter((column) => !kept.includes(column))];
+  const kept = old.columns.map((column) => {
+    const next = columns.find(({ name }) => name === column.name) ?? column;
+    // A `numeric` without a scale has grown with its values.
+    const isUnscaled = [column, next].every(({ type }) => type.kind === "DECIMAL" && type.hasVariableScale);
+    return isUnscaled ? { ...next, type: column.type } : next;
+  });
+  return [...kept, ...columns.filter(({ name }) => !kept.some((column) => column.name === name))];
 }

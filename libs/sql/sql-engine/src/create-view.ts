@@ -1,6 +1,6 @@
 // CREATE VIEW. In the catalog, a view is a table that only its query writes. A view of captured tables "follows commits" if it
-// shows only states that the database has had between two transactions. Such a view can also be "shared": it then runs with the
-// other views of its capture in one graph of operators, instead of as a Streams application of its own.
+// shows only states that the database has had between two transactions. Such a view is "shared": it runs with the other
+// views of its capture in one graph of operators. Any other view runs as a Streams application of its own.
 import {
   type CatalogChange,
   checkedTopic,
@@ -12,6 +12,7 @@ import {
   defineSource,
   formatOf,
   formatStatement,
+  isWider,
   materializerOf,
   parseStatement,
   planView,
@@ -76,19 +77,22 @@ export async function draftView(written: StatementOf<"createView">, text: string
     keyFormat,
     valueFormat,
   } as const;
-  const obstacle = await obstacleToCommits(sources, shape.partitions, session);
-  const followsCommits = readsCapture(sources) && obstacle === undefined;
-  const isShared = followsCommits && (await session.canShare?.({ select, sources, topic: found && topic }));
+  const obstacle =
+    (await obstacleToCommits(sources, shape.partitions, session)) ??
+    (await session.obstacleToSharing?.({ plan, sources, topic: found && topic }));
+  const isShared = readsCapture(sources) && obstacle === undefined;
   const view = {
     ownsTopic: existing?.view?.ownsTopic ?? !found,
-    followsCommits,
+    followsCommits: isShared,
     isShared: isShared || undefined,
     generation: existing && (existing.view?.generation ?? 0) + 1,
   };
   const sink = withNullableKey(defineSource({ ...parts, view, readOnly: false, statement: text }, clause, {}, at), at);
   if (existing) {
     const stored = materializerOf(catalog, name.text);
-    const retyped = retypedColumnOf(plan, sources, stored?.sources ?? []);
+    const retyped = retypedColumnOf(plan, sources, stored?.sources ?? [], {
+      followsWidening: existing.view?.isShared === true,
+    });
     if (
       stored?.select === select &&
       !hasGain(existing, sink, lacksOrderOrSets(stored, plan) || retyped !== undefined)
@@ -100,8 +104,10 @@ export async function draftView(written: StatementOf<"createView">, text: string
       return { change: { kind: "none", message: `View ${quoteName(name.text)} is unchanged, and keeps its columns.` } };
     }
     checkReplacement(existing, sink, at);
-    if (!view.followsCommits)
-      session.warn?.(`${quoteName(name.text)} lacks rows until its new query has read its sources from the beginning.`);
+    if (!isShared)
+      session.warn?.(
+        `${quoteName(name.text)} cannot be read until its new query has read its sources from the beginning.`,
+      );
   }
   if (readsCapture(sources) && obstacle !== undefined && !(requested.partitions! > 1))
     session.warn?.(`${quoteName(name.text)} can show a part of a database transaction, because ${obstacle}.`);
@@ -129,12 +135,22 @@ export async function draftView(written: StatementOf<"createView">, text: string
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
 }
 
-/** The name of a column that the plan uses, and that has another type in the sources of the stored query. */
-function retypedColumnOf(plan: ViewPlan, sources: readonly Source[], stored: readonly Source[]): string | undefined {
+/** The name of a column that the plan uses, and that has another type in the sources of the stored query, which it will keep. */
+function retypedColumnOf(
+  plan: ViewPlan,
+  sources: readonly Source[],
+  stored: readonly Source[],
+  { followsWidening }: { followsWidening: boolean },
+): string | undefined {
   for (const source of sources) {
     const former = stored.find(({ name }) => name === source.name)?.columns ?? [];
     const isRetyped = (column: Source["columns"][number]) =>
-      former.some((each) => each.name === column.name && describeColumns([each]) !== describeColumns([column]));
+      former.some(
+        (each) =>
+          each.name === column.name &&
+          describeColumns([each]) !== describeColumns([column]) &&
+          !(followsWidening && isWider(column.type, each.type)),
+      );
     const column = source.columns.find((each) => isRetyped(each) && plan.uses(source, each.name));
     if (column) return `${quoteName(source.name)}.${quoteName(column.name)}`;
   }
@@ -142,7 +158,7 @@ function retypedColumnOf(plan: ViewPlan, sources: readonly Source[], stored: rea
 }
 
 /**
- * Whether running an unchanged statement again improves the view: it now follows commits, leaves the shared graph, has a
+ * Whether running an unchanged statement again improves the view: it joins or leaves the shared graph, has a
  * corrected plan or input, or has more columns because `*` reads a source that has gained some.
  */
 function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean {
@@ -151,10 +167,7 @@ function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean 
     describeColumns([...columnsOf(existing, "key"), ...before]) ===
     describeColumns([...columnsOf(next, "key"), ...after.slice(0, before.length)]);
   if (!keepsColumns) return false;
-  if (isCorrected || after.length > before.length) return true;
-  const leavesSharedGraph = existing.view!.isShared === true && !next.view!.isShared;
-  const beginsToFollowCommits = next.view!.followsCommits! && !existing.view!.followsCommits;
-  return leavesSharedGraph || beginsToFollowCommits;
+  return isCorrected || after.length > before.length || existing.view!.isShared !== next.view!.isShared;
 }
 
 function checkNoCycle({ name }: Source, sources: readonly Source[], { catalog }: Session, at: Span): void {
@@ -164,7 +177,7 @@ function checkNoCycle({ name }: Source, sources: readonly Source[], { catalog }:
 }
 
 function readsCapture(sources: readonly Source[]): boolean {
-  return sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view?.followsCommits);
+  return sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view?.isShared);
 }
 
 /** Returns why the view cannot follow commits, as a clause for a warning. Following them needs one task that reads all sources. */
@@ -178,7 +191,7 @@ async function obstacleToCommits(
     if (source.kind === "STREAM") return `${name} is a stream`;
     const count = (await ports.topics.describe(source.topic))?.partitions ?? source.partitions;
     if (count > 1) return `the topic of ${name} has ${count} partitions`;
-    if (source.view && !source.view.followsCommits) return `the view ${name} does not follow the database's commits`;
+    if (source.view && !source.view.isShared) return `the view ${name} does not follow the database's commits`;
   }
   return partitions > 1 ? `its topic has ${partitions} partitions` : undefined;
 }

@@ -10,7 +10,7 @@ export { expiredWindowsWarning, timeAt, warnOfNewerTables } from "./sampled-warn
 export { typeInUpperCase } from "./schemas";
 export { contextOf, type Session } from "./session";
 export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
-export { hasReplacedKey } from "./replaced-keys";
+export { hasReplacedKey, keyErrorOf } from "./replaced-keys";
 export {
   entryOfSkipped,
   failsQuery,
@@ -21,4 +21,5 @@ export {
   viewPlanOf,
 } from "./topologies";
 export { updateOfView } from "./update-view";
+export { wideningOfTable, wideningOfView } from "./widen";
 export type { Materialization } from "@moldau/sql";

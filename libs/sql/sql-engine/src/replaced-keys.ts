@@ -24,3 +24,9 @@ export function deletesReplacedKey({ headers = [] }: Written): boolean {
 export function hasReplacedKey(error: unknown, record: Written): boolean {
   return error instanceof OtherKey && ((record.timestampMs ?? 0) <= error.keySinceMs || deletesReplacedKey(record));
 }
+
+/** Whether an unreadable key is one that the table has had before its declaration, or one that it has got since. */
+export function keyErrorOf(error: unknown, record: Written): "replaced" | "changed" | undefined {
+  if (!(error instanceof OtherKey)) return undefined;
+  return hasReplacedKey(error, record) ? "replaced" : "changed";
+}

@@ -14,6 +14,7 @@ import {
   type Semantics,
   semanticsOf,
   type Source,
+  type ViewPlan,
 } from "@moldau/sql";
 import type { Ports, RegistryPort } from "./ports";
 import { rowSerde, type Warn } from "./row-serde";
@@ -25,12 +26,13 @@ export interface Session {
   readonly ports: Ports;
   readonly functions: FunctionRegistry;
   readonly properties?: Properties | undefined;
-  /**
-   * Whether a view can run in the graph of operators that the views of a capture share. `topic` is the topic of the view, if it
-   * exists.
-   */
-  readonly canShare?:
-    | ((view: { select: string; sources: readonly Source[]; topic?: string | undefined }) => Promise<boolean>)
+  /** Why a view cannot run in the graph that the views of a capture share, as a clause. `topic` is the view's topic, if it exists. */
+  readonly obstacleToSharing?:
+    | ((view: {
+        plan: ViewPlan;
+        sources: readonly Source[];
+        topic?: string | undefined;
+      }) => Promise<string | undefined>)
     | undefined;
   /** The processing log. */
   readonly log?: ((entry: LogEntry) => void) | undefined;

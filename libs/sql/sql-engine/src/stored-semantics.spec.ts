@@ -83,7 +83,7 @@ it("stores every statement in one form", async () => {
   });
   expect(await commandFor(bench, "SELECT id, mail FROM t")).toMatchObject({
     version: 5,
-    query: { viewVersion: 2, hasExtendedForms: true, sink: { view: { followsCommits: true } } },
+    query: { viewVersion: 2, hasExtendedForms: true, sink: { view: { followsCommits: true, isShared: true } } },
   });
 });
 

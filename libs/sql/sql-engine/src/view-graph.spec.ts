@@ -1,7 +1,7 @@
 // The operators of views have the same results, including generated keys, on logged stores, in memory and on a temporary store.
 import { SeededRandom } from "@moldau/base";
 import type { Row } from "@moldau/rows";
-import { type ColumnState, FunctionRegistry, identityOf, materializerOf } from "@moldau/sql";
+import { FunctionRegistry, identityOf, materializerOf, ViewOverBudget } from "@moldau/sql";
 import { LocalGraph } from "./testing/local-graph";
 import { Workbench } from "./testing/workbench";
 
@@ -12,12 +12,25 @@ const TABLES = `
   CREATE TABLE makers (id INT PRIMARY KEY, city STRING, size INT) WITH (kafka_topic='makers', partitions=1, change_format='debezium');`;
 
 class Bench extends Workbench {
-  readonly graphs = (["memory", "store"] as const).map(
-    (state) => new LocalGraph(state, (topic) => [this.inputsOf(topic)]),
-  );
+  graphs = this.newGraphs();
   /** What the views of the first graph have reported. */
   readonly reports: string[] = [];
-  readonly states: ColumnState[] = [];
+
+  newGraphs(options: ConstructorParameters<typeof LocalGraph>[2] = {}): LocalGraph[] {
+    return (["memory", "store"] as const).map(
+      (state) => new LocalGraph(state, (topic) => [this.inputsOf(topic)], options),
+    );
+  }
+
+  /** The faults of a view in both graphs, which must be equal. */
+  async faults(name: string): Promise<string[]> {
+    await this.shared(name);
+    const [inMemory, onStore] = this.graphs.map((graph) =>
+      graph.faultsOf(name).map((each) => Object.values(each).join(" ")),
+    );
+    expect(onStore).toEqual(inMemory);
+    return inMemory!;
+  }
 
   async create(name: string, select: string): Promise<void> {
     await this.run(`CREATE VIEW ${name} AS ${select};`);
@@ -29,7 +42,6 @@ class Bench extends Workbench {
     this.graphs[0]!.add(query, {
       functions,
       log: ({ message }) => void this.reports.push(`${name}: ${message}`),
-      onColumn: (state) => void this.states.push(state),
     });
     this.graphs[1]!.add(query, { functions });
   }
@@ -128,6 +140,91 @@ it("has the results of logged stores, and frees all state", async () => {
   ]);
 });
 
+it("builds views while their tables change, and publishes the others meanwhile", async () => {
+  const [bench, random] = [await newBench(), new SeededRandom(2)];
+  bench.graphs = bench.newGraphs({ rowsInStep: 64 });
+  for (let count = 0; count < 80; count++) await change(bench, random);
+  await bench.create("EARLY", "SELECT COUNT(*) AS n FROM items");
+  await bench.shared("EARLY");
+  for (const [index, select] of VIEWS.entries()) await bench.create(`V${index}`, select);
+  const rounds: string[][] = [];
+  for (let round = 0; round < 40; round++) {
+    for (let count = 0; count < 3; count++) await change(bench, random);
+    for (const graph of bench.graphs) rounds.push(await graph.commit(undefined, 0));
+  }
+  expect([rounds[0], rounds.every((names) => names.includes("EARLY"))]).toEqual([["EARLY"], true]);
+  for (const name of VIEWS.map((_, index) => `V${index}`))
+    expect([name, await bench.shared(name)]).toEqual([name, await bench.logged(name)]);
+});
+
+it("yields in a costly join, and stops only that view at its budget", async () => {
+  const bench = await newBench();
+  // The budget is about 2,000 rows, and the join has 100 × 100 pairs.
+  const [graph] = (bench.graphs = bench.newGraphs({ budgetScale: 1e-4, rowsInStep: 200 })) as [LocalGraph];
+  await bench.create("KEYED", "SELECT COUNT(*) AS n FROM items i JOIN makers m ON i.id = m.id");
+  await bench.create("COSTLY", "SELECT COUNT(*) AS n FROM items i JOIN makers m ON maker = size AND i.id >= m.id");
+  await bench.run("DROP VIEW COSTLY;");
+  for (let id = 0; id < 100; id++)
+    for (const topic of ["items", "makers"]) await bench.send(topic, id, "c", { maker: 1, size: 1 });
+  let pauses = 0;
+  const building = async () => {
+    while (!(await graph.commit(undefined, 0)).includes("COSTLY")) pauses++;
+  };
+  await expect(building()).rejects.toThrow(ViewOverBudget);
+  // A step passes at most two rows, which have 200 pairs.
+  expect(pauses).toBeGreaterThanOrEqual(10);
+  graph.remove("COSTLY");
+  await graph.commit();
+  expect(graph.rowsOf("KEYED")).toEqual([[100, ""]]);
+});
+
+it("has a fault for as long as the latest record of a key is invalid, and none for records that were replaced", async () => {
+  const bench = await newBench();
+  await bench.send("makers", 1, "c", { city: "Brno", size: "large" });
+  await bench.send("makers", 1, "u", { city: "Brno", size: 1 });
+  await bench.create("CITIES", "SELECT id, city FROM makers");
+  await bench.shared("CITIES");
+  await bench.create("SIZES", "SELECT id, size FROM makers");
+  const faults = async () => [await bench.faults("CITIES"), await bench.faults("SIZES")];
+  expect(await faults()).toEqual([[], []]);
+  for (const id of [2, 3]) await bench.send("makers", id, "c", { city: "Linz", size: "large" });
+  await bench.send("makers", 2, "d");
+  expect(await faults()).toEqual([[], ["invalid_row MAKERS SIZE"]]);
+  await bench.send("makers", 3, "u", "{");
+  expect(await faults()).toEqual([["invalid_row MAKERS"], ["invalid_row MAKERS"]]);
+  await bench.send("makers", 3, "u", { city: "Linz", size: 2 });
+  expect(await faults()).toEqual([[], []]);
+  await bench.send("makers", 4, "u", "{");
+  await bench.send("makers", null, "t");
+  expect(await faults()).toEqual([[], []]);
+});
+
+it.each([
+  "SELECT id, 6 / size AS n FROM makers",
+  "SELECT id, city FROM makers WHERE 6 / size > 1",
+  "SELECT city, SUM(6 / size) AS n FROM makers GROUP BY city",
+  "SELECT city, MAX(6 / size) AS n FROM makers GROUP BY city",
+  "SELECT city, ARRAY_AGG(6 / size) AS n FROM makers GROUP BY city",
+  "SELECT 6 / size AS part, COUNT(*) AS n FROM makers GROUP BY 1",
+  "SELECT city, 6 / MIN(size) AS n FROM makers GROUP BY city",
+  "SELECT id, SUM(6 / size) OVER (PARTITION BY city) AS n FROM makers",
+  "SELECT id, city FROM makers ORDER BY 6 / size LIMIT 1",
+  "SELECT i.id, city FROM items i JOIN makers m ON maker = m.id AND i.id / size > 1",
+  "SELECT i.id, city FROM items i JOIN makers m ON maker = m.id WHERE 6 / size > 1",
+  "SELECT id, city FROM makers WHERE 6 / size > (SELECT MIN(maker) FROM items)",
+])("has a fault only while an expression fails for a present row: %s", async (select) => {
+  const bench = await newBench();
+  await bench.send("items", 7, "c", { maker: 1 });
+  for (const id of [1, 2]) await bench.send("makers", id, "c", { city: "Brno", size: id - 1 });
+  await bench.create("V", select);
+  const counts = [];
+  for (const size of [0, 3, 0, 0, 2]) {
+    await bench.send("makers", 1, "u", { city: `C${counts.length}`, size });
+    counts.push((await bench.faults("V")).length);
+  }
+  expect(counts).toEqual([1, 0, 1, 1, 0]);
+});
+
 it("accounts for the memory of rows, and returns it when they are deleted", async () => {
   const [bench, random] = [await newBench(), new SeededRandom(3)];
   const [graph] = bench.graphs as [LocalGraph];
@@ -213,10 +310,7 @@ it("reports a dropped column and a placeholder only to the views that use them",
   await bench.create("SIZES", "SELECT id, size FROM makers");
   await bench.send("makers", 1, "c", { city: "Brno", size: 3 });
   await bench.send("makers", 1, "u", { city: "__debezium_unavailable_value" });
-  await bench.shared("SIZES");
-  expect(bench.states.filter(({ state }) => state !== "present")).toEqual([
-    { table: "MAKERS", column: "SIZE", state: "removed" },
-  ]);
+  expect([await bench.faults("SIZES"), await bench.faults("CITIES")]).toEqual([["missing_column MAKERS SIZE"], []]);
   expect(bench.reports).toEqual([expect.stringMatching(/^CITIES: .*placeholder/)]);
 });
 

@@ -210,7 +210,7 @@ it("is replaced by a new query, unless its readers would lose a column or it wou
   await expect(bench.run("CREATE OR REPLACE VIEW makers AS SELECT name, price FROM v;")).rejects.toThrow("not a view");
   await replace("SELECT name, price, maker FROM items WHERE price > 4");
   expect([...bench.catalog.queries.keys()]).toEqual(["CVAS_V_2", "CVAS_W_1"]);
-  expect(bench.warnings).toEqual([expect.stringContaining("V lacks rows until")]);
+  expect(bench.warnings).toEqual([expect.stringContaining("V cannot be read until")]);
 });
 
 it("is dropped with CASCADE, as are the other queries that depend on a source", async () => {

@@ -3,27 +3,28 @@ import type { ClientOptions, OutgoingRecord } from "@moldau/client";
 import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-kit";
 import type { LogEntry, Source } from "@moldau/sql";
 import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
-import type { RunningTopology, StoreSnapshot, StreamsRuntime } from "@moldau/streams";
+import type { RunningTopology, StoreSnapshot } from "@moldau/streams";
 import type { TopologyPlan } from "@moldau/topology";
 
 /** The persistent query whose state holds a table. */
 export interface RunningTable {
   readonly materialization: Materialization;
-  readonly topology: Pick<
-    RunningTopology,
-    "store" | "snapshot" | "committedEnd" | "queryMetadataForKey" | "queryMetadataForStore"
-  >;
+  readonly topology: Pick<RunningTopology, "store" | "snapshot" | "queryMetadataForKey" | "queryMetadataForStore">;
   readonly applicationId: string;
   /**
    * A view that follows commits has this function. It returns undefined while the view is computed from the beginning, or publishes a
    * very large transaction. @throws if the view is not on this server
    */
   readonly wholeSnapshot?: (() => StoreSnapshot | undefined) | undefined;
+  /** The end of the topic of such a view at its last commit. Undefined whenever `wholeSnapshot` is, and on other servers. */
+  readonly committedEnd?: (() => number | undefined) | undefined;
 }
 
 export interface ViewProgress {
   /** Whether the query has yet to compute its first result. */
   readonly isNew: boolean;
+  /** For how long the view has been behind a commit of its database. Only the server that computes it knows that. */
+  readonly lagMs: number;
   /** Why the query does not proceed, as the end of a sentence, and the remedy. */
   readonly obstacle: string | undefined;
 }
@@ -60,8 +61,10 @@ export interface QueryHost {
   runningQueryOf(table: string): RunningTable | undefined;
   /** Undefined if no query writes the view. */
   progressOf(view: string): ViewProgress | undefined;
+  /** Why a view is known to be wrong or incomplete, with the remedy, as sentences that begin in lower case. */
+  faultOf(view: Source): string | undefined;
   /** Calls a function while the given views are at the same database commit. They must follow commits and run on this server. */
-  readonly atOneCut: StreamsRuntime["atOneCut"];
+  atOneCut<T>(applicationIds: readonly string[], waitMs: number, read: (isAligned: boolean) => T): Promise<T>;
   /** The plans of the persistent queries from whose output these topics are derived, if they keep the order of time. */
   upstreamPlansOf(topics: readonly string[]): TopologyPlan[];
   /** Returns why a source may be out of date. @throws SqlError if a pull query must not read it */

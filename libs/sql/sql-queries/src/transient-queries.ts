@@ -38,7 +38,7 @@ import {
 import { addWarningHeader, ResultStream } from "./http/result-stream";
 import type { PreparedQuery, QueryRequest, Services } from "./prepared-query";
 import { preparePrint, printedTopic } from "./print-topic";
-import { isBuilding, untilBuilt } from "./pull/building-views";
+import { isReadable, untilReadable } from "./pull/readable-views";
 import { ExpiredWindows } from "./pull/expired-windows";
 import { preparePin } from "./pull/one-commit";
 import { PeerClient, PINNED_VIEWS_PATH, TABLE_ROWS_PATH } from "./pull/peer-client";
@@ -161,7 +161,7 @@ export class TransientQueries {
     const { host } = this;
     const { sources } = query;
     const topics = sources.map(({ topic }) => topic);
-    await untilBuilt(sources, host, control.signal);
+    await untilReadable(sources, host, control.signal);
     const stale = sources.flatMap((source) => host.checkFreshness(source, true));
     const id = `QUERY_${this.instance}_${this.queryCount++}`;
     const info = {
@@ -272,10 +272,10 @@ export class TransientQueries {
     const settings = querySettingsOf(session.properties);
     const topics = sources.map(({ topic }) => topic);
     await host.authorize(caller, "READ", topics);
-    if (isPull && sources.some((source) => isBuilding(source, host))) {
+    if (isPull && sources.some((source) => !isReadable(source, host))) {
       const waiting = new AbortController();
       response.once("close", () => waiting.abort(new HttpError(400, "The query was closed.")));
-      await untilBuilt(sources, host, waiting.signal);
+      await untilReadable(sources, host, waiting.signal);
     }
     const stale = sources.flatMap((source) => host.checkFreshness(source, isPull));
     const { authorization } = request.headers;

@@ -16,7 +16,6 @@ import type { PostgresServer, ViewCopyRoutes } from "@moldau/sql-postgres";
 import { type QueryHost, TransientQueries } from "@moldau/sql-queries";
 import { StreamsRuntime } from "@moldau/streams";
 import { CaptureWatch } from "./captures/capture-watch";
-import { CommitCuts } from "./captures/commit-cuts";
 import { CommitMarks } from "./captures/commit-marks";
 import { CommandStore } from "./commands/command-store";
 import { ConnectClient } from "./connectors/connect-client";
@@ -28,7 +27,7 @@ import { loadFunctions } from "./load-functions";
 import { createMetrics } from "./metrics";
 import { type NodeOptions, type NodeSettings, withDefaults } from "./options";
 import { ClusterCleaner } from "./persistent/clean-up";
-import { startOneByOne } from "./persistent/probation";
+import { pauseWithReason, startOneByOne } from "./persistent/probation";
 import { Incidents } from "./persistent/incidents";
 import { ProcessingLog } from "./persistent/processing-log";
 import { holderOfQueryGroups } from "./persistent/query-groups";
@@ -42,6 +41,7 @@ import { CallerClients } from "./security/caller-clients";
 import { Admission } from "./shared-views/admission";
 import { SharedViews } from "./shared-views/shared-views";
 import { updateSharedViews } from "./shared-views/view-updates";
+import { followWiderColumns } from "./shared-views/widening";
 import type { SqlNode } from "./sql-node";
 import { defineProcessingLog, replaceQueryOfView } from "./statements/run-command";
 
@@ -167,7 +167,7 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
   const { client, requiresAuthentication: required, subjectClaim, tlsProxies } = settings;
   const functions = await loadFunctions(settings.functionsDir);
   const marks = new CommitMarks(() => store.admin, settings);
-  const runtime = createRuntime(settings, () => node.runner, new CommitCuts(marks, () => store));
+  const runtime = createRuntime(settings, () => node.runner);
   const forwarder = await createForwarder(settings);
   const store: CommandStore = await runtime
     .start()
@@ -204,14 +204,16 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
       incidents,
       internalTopicConfigs,
       awaitRelease: (sequence) => node.cleaner.awaitRelease(sequence),
-      rebuild: async (queryId, followsCommits) =>
-        store.election.isLeader
-          ? replaceQueryOfView(node, queryId, { kind: "rebuildView", queryId, followsCommits })
-          : undefined,
+      rebuild: async (queryId) =>
+        store.election.isLeader ? replaceQueryOfView(node, queryId, { kind: "rebuildView", queryId }) : undefined,
+      pause: (queryId, reason) => pauseWithReason(node, { queryId, reason }),
+      onUnfitRow: () => node.admission.startMove(),
     }),
     runtime,
     sharedViews,
-    admission: new Admission(store, marks, incidents, settings, () => updateSharedViews(node)),
+    admission: new Admission(store, marks, incidents, { ...settings, functions, registry }, () =>
+      updateSharedViews(node).then(() => followWiderColumns(node)),
+    ),
     captures: new CaptureWatch(marks, store, settings.log),
     sharedIncidents: new SharedIncidents(store, incidents, settings),
     cleaner: new ClusterCleaner(store, groups, settings, sharedViews),
@@ -240,7 +242,7 @@ async function internalTopicConfigsOf({ admin, topic }: CommandStore): Promise<R
   return { "max.message.bytes": `${STATE_BYTES_MAX}`, ...(isKnown && { [key]: `${Number.MAX_SAFE_INTEGER}` }) };
 }
 
-function createRuntime(settings: NodeSettings, runner: () => QueryRunner, cuts: CommitCuts): StreamsRuntime {
+function createRuntime(settings: NodeSettings, runner: () => QueryRunner): StreamsRuntime {
   const { client, prefix, stateDir, url, sessionTimeoutMs, heartbeatIntervalMs, runtime, log } = settings;
   return new StreamsRuntime({
     ...client,
@@ -249,7 +251,6 @@ function createRuntime(settings: NodeSettings, runner: () => QueryRunner, cuts: 
     cacheBytesMax: runtime?.cacheBytesMax ?? CACHE_BYTES,
     groupId: `${prefix}tasks`,
     chainsTime: true,
-    cuts,
     // The server's reports declare the queries.
     declaresWorkloads: false,
     beforeCommit: () => runner().beforeCommit(),

@@ -73,6 +73,8 @@ export interface NodeOptions extends ServiceTelemetry, Optional<typeof defaultSe
   sharesViews?: boolean | undefined;
   /** The state of the shared graph beyond this size moves to disk. Default: half of the heap's limit. */
   viewMemoryBytes?: number | undefined;
+  /** Scales the budget of each view in the shared graph. Default: 100. */
+  viewBudgetPercent?: number | undefined;
 }
 
 /** Makes a server start its persistent queries one at a time, to find the one that crashes it. */

@@ -28,6 +28,7 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     send: (caller, record) => clients.of(caller).send(record, store.state.sequence),
     runningQueryOf: (table) => runningTableOf(node, table),
     progressOf: (view) => freshness.progressOf(view),
+    faultOf: (view) => freshness.faultOf(view),
     atOneCut: (applicationIds, waitMs, read) => atOneCut(node, applicationIds, waitMs, read),
     upstreamPlansOf(topics) {
       const reached = new Set(topics);

@@ -86,6 +86,7 @@ export async function readSettings(sources: SettingSources): Promise<{ options: 
     forwardsCredentials: declared.get("moldau.schema.registry.forward.credentials"),
     runtime: runtimeOf(properties),
     sharesViews: declared.get("moldau.views.shared"),
+    viewBudgetPercent: declared.get("moldau.views.budget.percent"),
     viewMemoryBytes: declared.get("moldau.views.memory.bytes"),
     sessionTimeoutMs: declared.get("ksql.streams.session.timeout.ms"),
     heartbeatIntervalMs: declared.get("ksql.streams.heartbeat.interval.ms"),

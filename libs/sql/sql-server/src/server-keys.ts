@@ -124,6 +124,12 @@ export const SERVER_KEYS = {
     defaultText: "`true`",
     documentation: "Whether views join the [shared graph](views.md#the-shared-graph) if they can.",
   },
+  "moldau.views.budget.percent": {
+    type: "int",
+    min: 1,
+    defaultText: "100",
+    documentation: "Scales the work and the state beyond which a view of the shared graph is paused.",
+  },
   "moldau.views.memory.bytes": {
     type: "long",
     min: 0,

@@ -43,7 +43,7 @@ export function sessionOf(node: SqlNode, caller: Caller, properties: Readonly<Re
     catalog: node.store.state.catalog,
     ports: node.clients.of(caller).ports,
     functions: node.functions,
-    canShare: node.admission.canShare,
+    obstacleToSharing: node.admission.obstacleToSharing,
     properties: { ...node.settings.properties, ...properties },
   };
 }

@@ -84,15 +84,6 @@ export class RunningTopology {
     return snapshotOf(this.#topology, store, partition);
   }
 
-  /**
-   * Returns the end offset of the output at the last committed cut of a topology with `inLockstep`. Undefined if this instance
-   * has committed no cut yet, or only a part of the latest one.
-   */
-  committedEnd(): number | undefined {
-    const { tasks, plan } = this.#topology;
-    return tasks?.context.lockstep?.committedEndOf(plan.applicationId);
-  }
-
   getKeyValueStore<K, V>(
     store: StoreName<ReadOnlyKeyValueStore<K, V>>,
     options?: StoreQueryOptions,

@@ -3,13 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removedVariableProblem, topicNameProblem, unknownOptionProblem } from "@moldau/base";
 import type { ClientOptions } from "@moldau/client";
-import type {
-  CutSource,
-  KafkaStreamsOptions,
-  SharedOptions,
-  StreamsRuntimeOptions,
-  TopologyOptions,
-} from "./api/options";
+import type { KafkaStreamsOptions, SharedOptions, StreamsRuntimeOptions, TopologyOptions } from "./api/options";
 import { StreamsRuntimeError } from "./errors";
 
 interface Rule {
@@ -97,7 +91,6 @@ const topologyRules = {
   onLateRecord: callback,
   onSkippedRecord: callback,
   deadLetterTopic: name,
-  inLockstep: flag,
   onFailure: callback,
   onStateChange: callback,
   onError: callback,
@@ -137,7 +130,6 @@ export function readRuntimeOptions(given: StreamsRuntimeOptions): RuntimeSetting
     chainsTime: flag,
     declaresWorkloads: flag,
     beforeCommit: callback,
-    cuts: { accepts: (value) => callback.accepts((value as CutSource | null)?.endsOf), expected: "a CutSource" },
     ...sharedRules,
   });
   return withDefaults("runtime", readName("groupId", options.groupId), options);
@@ -152,9 +144,7 @@ function completeTopologyOptions(options: TopologyOptions): TopologyOptions {
   if (problem) throw invalid(problem);
   if (options.streamTime === "java" && options.closeWindowsAfterIdleMs !== undefined)
     throw invalid('closeWindowsAfterIdleMs needs watermarks, so it cannot be used with streamTime "java"');
-  // A task in lockstep must read each input up to a given offset, so it must not wait for other inputs. The value -1 turns
-  // that off.
-  return options.inLockstep ? { ...options, taskIdleMsMax: -1 } : options;
+  return options;
 }
 
 export function readStreamsOptions(given: KafkaStreamsOptions): {
@@ -194,7 +184,6 @@ function withDefaults(
     isExactlyOnce,
     chainsTime: options.chainsTime ?? false,
     beforeCommit: options.beforeCommit,
-    cuts: options.cuts,
     allowAutoTopicCreation: options.allowAutoTopicCreation,
     stateDir: options.stateDir ?? join(tmpdir(), "moldau-streams"),
     commitIntervalMs,

@@ -68,16 +68,6 @@ export class StreamsRuntime {
     await this.#records.get(topology)?.recorded();
   }
 
-  /**
-   * Calls `read` as soon as these topologies with `inLockstep` have all committed the same cut, or with false after `waitMs`. Snapshots
-   * that `read` takes belong together.
-   */
-  atOneCut<T>(applicationIds: readonly string[], waitMs: number, read: (isAligned: boolean) => T): Promise<T> {
-    const { lockstep } = this.#started();
-    if (lockstep === undefined) throw new StreamsRuntimeError("ILLEGAL_STATE", "The runtime has no cuts.");
-    return lockstep.whenAligned(applicationIds, waitMs, read);
-  }
-
   /** Deletes the local state of a topology that is not running here. With `chainsTime`, the readers of its output no longer wait for it. */
   async cleanUp(applicationId: string): Promise<void> {
     this.#checkUnused(readName("applicationId", applicationId));

@@ -47,7 +47,6 @@ export type { Window, Windowed } from "./serdes/windowed";
 export type * from "./stores/api";
 export { SLICES_MAX } from "./stores/slice-store";
 export { type StoreBuilder, type StoreBuilderOptions, Stores } from "./stores/stores";
-export { barrierOfTask } from "./task/barrier";
 export { IdleInputs } from "./time/idle-inputs";
 export { idleLimitsOf } from "./time/sending-pace";
 export { SingleTaskTime } from "./time/single-task-time";

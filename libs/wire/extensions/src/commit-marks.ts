@@ -8,6 +8,8 @@ export interface CommitMark {
   readonly offsets: Readonly<Record<string, readonly number[]>>;
   /** The topics that do not equal their tables at these offsets, each with a sentence that gives the cause. */
   readonly stale: Readonly<Record<string, string>>;
+  /** By topic, the tables that inherit from its table, whose rows it lacks. Each is given by its topic, or by its name if it has none. */
+  readonly heirs?: Readonly<Record<string, readonly string[]>> | undefined;
 }
 
 /** A running capture writes a mark at least this often, also while the database is idle. */
@@ -30,12 +32,13 @@ export function commitsTopicsFor(topic: string): string[] {
 /** Returns undefined if the text is not a mark. */
 export function parseCommitMark(json: string): CommitMark | undefined {
   try {
-    const { capture, offsets, stale } = JSON.parse(json) as CommitMark;
+    const { capture, offsets, stale, heirs } = JSON.parse(json) as CommitMark;
     const isValid =
       typeof capture === "string" &&
       Object.values(offsets).every((ends) => ends.every(Number.isSafeInteger)) &&
-      Object.values(stale).every((cause) => typeof cause === "string");
-    return isValid ? { capture, offsets, stale } : undefined;
+      Object.values(stale).every((cause) => typeof cause === "string") &&
+      Object.values(heirs ?? {}).every((names) => names.every((name) => typeof name === "string"));
+    return isValid ? { capture, offsets, stale, heirs } : undefined;
   } catch {
     return undefined;
   }

@@ -38,6 +38,8 @@ export interface CommittedView {
   readonly end: ViewPosition;
   /** Why the view may be out of date. */
   readonly warning?: string | undefined;
+  /** For how long its database has had a later commit that changes its tables. */
+  readonly lagMs?: number | undefined;
 }
 
 /** Why the views have no common commit. `pending` ends by itself, and `stopped` when a query continues. */

@@ -26,7 +26,11 @@ export class Database {
     private readonly prefix: string,
   ) {}
 
-  async create(tables: readonly string[], { configs = {}, isCaptured = true } = {}): Promise<this> {
+  async create(
+    tables: readonly string[],
+    { configs, isCaptured = true }: { configs?: Record<string, string>; isCaptured?: boolean } = {},
+  ): Promise<this> {
+    configs ??= isCaptured ? { "cleanup.policy": "compact" } : {};
     if (isCaptured) await this.fixture.admin.createTopic({ name: `${this.prefix}-commits`, partitions: 1 });
     for (const table of tables) {
       await this.fixture.admin.createTopic({ name: `${this.prefix}.${table}`, partitions: 1, configs });
@@ -41,7 +45,7 @@ export class Database {
   }
 
   /** A row without `n` is deleted. */
-  async write(table: string, ...rows: [id: number, n?: number][]): Promise<void> {
+  async write(table: string, ...rows: [id: number, n?: number | string][]): Promise<void> {
     const topic = `${this.prefix}.${table}`;
     const records = rows.flatMap(([id, n]) =>
       (n === undefined ? ['{"op":"d"}', null] : [JSON.stringify({ op: "c", after: { id, n } })]).map((value) => ({
@@ -54,8 +58,8 @@ export class Database {
     this.offsets[topic]![0]! += records.length;
   }
 
-  async commit(stale = {}): Promise<void> {
-    const value = JSON.stringify({ capture: this.prefix, offsets: this.offsets, stale });
+  async commit(stale = {}, heirs?: Record<string, string[]>): Promise<void> {
+    const value = JSON.stringify({ capture: this.prefix, offsets: this.offsets, stale, heirs });
     await this.fixture.producer.send({ topic: `${this.prefix}-commits`, key: "mark", value });
   }
 }

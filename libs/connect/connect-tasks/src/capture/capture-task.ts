@@ -153,6 +153,7 @@ export class CaptureTask implements TableTopics {
     if (!hasMarks) return;
     this.marks ??= new MarkWriter(this.task, this.cuts, {
       stale: () => this.tables!.stale(),
+      heirs: () => this.tables!.heirs?.() ?? new Map(),
       topics: () => this.topics,
     });
   }

@@ -25,7 +25,7 @@ export class MarkWriter {
   constructor(
     private readonly task: Task,
     private readonly cuts: CommitCuts,
-    private readonly tables: { stale: CapturedTables["stale"]; topics(): ReadonlyMap<string, string> },
+    private readonly tables: Pick<CapturedTables, "stale" | "heirs" | "topics">,
   ) {
     const { scope, clients } = task.connector;
     this.producer = scope.own(createProducer({ ...clients.producer, lingerMs: 0, onEvent: task.onClientEvent }));
@@ -53,6 +53,9 @@ export class MarkWriter {
 
   private textOf(stale: Stale): string {
     const topics = this.tables.topics();
+    const heirs = [...(this.tables.heirs?.() ?? [])].flatMap(([name, tables]) =>
+      topics.has(name) ? [[topics.get(name)!, tables.map((table) => topics.get(table) ?? table)] as const] : [],
+    );
     const mark: CommitMark = {
       capture: this.task.connector.name,
       offsets: Object.fromEntries(
@@ -61,6 +64,7 @@ export class MarkWriter {
       stale: Object.fromEntries(
         [...stale].flatMap(([name, cause]) => (topics.has(name) ? [[topics.get(name)!, cause]] : [])),
       ),
+      heirs: heirs.length > 0 ? Object.fromEntries(heirs) : undefined,
     };
     return JSON.stringify(mark);
   }

@@ -121,6 +121,7 @@ export class IncrementalSnapshots<P> {
       topics: () => states.topicsOfTables(),
       stale: () => (this.replay ? undefined : states.repairs!.staleTables()),
       suspect: (name, cause) => states.suspect(name, { cause, reach: "removed" }),
+      heirs: () => states.heirs,
       noteBadRow: (name, message) => states.repairs!.noteBadRow(name, message),
     });
   }

@@ -28,6 +28,8 @@ const KNOWS_EVENTS = "knows-events";
 const NEW_COLUMN_GRACE_MS = 30_000;
 
 export class TableStates {
+  /** The tables that inherit from each listed table that has any. */
+  heirs: ReadonlyMap<string, readonly string[]> = new Map();
   /** Present unless the connector's keys rule out repairs. Without it, differences are only reported. */
   readonly repairs: Repairs | undefined;
   private tables = new Map<string, TableId>();
@@ -87,6 +89,7 @@ export class TableStates {
     this.tables = new Map(
       tables.map(({ namespace, name }) => [qualifiedName({ namespace, name }), { namespace, name }]),
     );
+    this.heirs = new Map(tables.flatMap((table) => (table.heirs?.length ? [[qualifiedName(table), table.heirs]] : [])));
     this.topics = undefined;
     for (const name of this.revisions.keys()) if (!this.tables.has(name)) this.revisions.delete(name);
     for (const name of this.entries.all.keys()) if (!this.tables.has(name)) this.noteAbsent(name);

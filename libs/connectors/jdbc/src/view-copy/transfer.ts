@@ -21,6 +21,11 @@ export interface Commit {
   readonly latestMs: number;
 }
 
+/** When the commit of these views, which the server has just returned, was last the latest one of their database. */
+export function latestMsOf(views: readonly CommittedView[] = []): number {
+  return performance.now() - Math.max(0, ...views.map(({ lagMs = 0 }) => lagMs));
+}
+
 type Server = Pick<SqlServer, "commit" | "changes">;
 type Table = Pick<TableTransfer, "rangeUpTo" | "apply">;
 
@@ -58,7 +63,7 @@ async function nextCommit({ views: before }: Commit, server: Server): Promise<Co
     if (obstacle) throw new RetriableError(obstacle.message);
     const replaced = views.find((view, index) => !continues(before[index]!, view));
     if (replaced) throw new RetriableError(`The view ${replaced.name} has been replaced during its load.`);
-    return { views, latestMs: performance.now() };
+    return { views, latestMs: latestMsOf(views) };
   }
 }
 

@@ -17,7 +17,7 @@ import { OffsetsTable } from "./offsets-table";
 import { sinkSettingsOf } from "./sink-settings";
 import type { SqlServer } from "./sql-server";
 import { TableTransfer } from "./table-transfer";
-import { type Commit, transfer } from "./transfer";
+import { type Commit, latestMsOf, transfer } from "./transfer";
 
 /** While the views do not change, the status is confirmed at this interval. */
 const IDLE_MS = 5_000;
@@ -70,7 +70,7 @@ export class ViewCopyFeed implements SinkFeed {
       const views = config.views.map((name, index) => ({ name, position: positions[index] }));
       const isCurrent = this.written !== undefined && this.waiting === undefined;
       const found = await this.server.commit({ views, waitMs: isCurrent ? IDLE_MS : OBSTACLE_PAUSE_MS });
-      this.fetched = { ...found, latestMs: performance.now() };
+      this.fetched = { ...found, latestMs: latestMsOf(found.views) };
     });
   }
 

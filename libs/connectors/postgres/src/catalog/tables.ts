@@ -122,6 +122,10 @@ export async function listTables(connection: Connection, config: PostgresConfig)
       CASE WHEN relispartition THEN (
         ${AS_TABLE_IDS} WHERE a.oid <> c.oid AND a.oid IN (SELECT relid FROM pg_partition_ancestors(c.oid))
       ) END AS ancestors,
+      ARRAY(
+        SELECT hn.nspname || '.' || h.relname FROM pg_inherits JOIN pg_class h ON h.oid = inhrelid
+        JOIN pg_namespace hn ON hn.oid = h.relnamespace WHERE inhparent = c.oid AND NOT h.relispartition ORDER BY 1
+      ) AS heirs,
       ARRAY(SELECT relid::oid FROM pg_partition_ancestors(c.oid) WHERE relid <> c.oid) AS "ancestorOids"
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
     WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'

@@ -3,15 +3,18 @@ import { isDeepStrictEqual } from "node:util";
 import { assert } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import {
+  type GraphOptions,
   type GraphTable,
   type GraphView,
   identityOf,
   type OrderedStore,
   type QueryDefinition,
+  type ViewFault,
   ViewGraph,
 } from "@moldau/sql";
 import { MemoryStore } from "@moldau/state-store";
 import type { InputRecord } from "@moldau/topology";
+import { keyErrorOf } from "../replaced-keys";
 import { failureHandler, type TopologyOptions, viewPlanOf } from "../topologies";
 
 /** The records of each partition of a topic. */
@@ -49,9 +52,10 @@ export class LocalGraph {
   constructor(
     state: "memory" | "store",
     private readonly recordsOf: RecordsOf,
+    options: Pick<GraphOptions, "budgetScale" | "rowsInStep"> = {},
   ) {
     this.store = state === "store" ? orderedStore() : undefined;
-    this.graph = new ViewGraph({ store: this.store });
+    this.graph = new ViewGraph({ ...options, store: this.store, keyErrorOf });
   }
 
   add(query: QueryDefinition, options: TopologyOptions): void {
@@ -74,7 +78,10 @@ export class LocalGraph {
       this.positions.set(table, positions);
       for (const [partition, records] of this.recordsOf(table.source.topic).entries()) {
         const position = positions[partition] ?? 0;
-        if (!table.isComplete) for (const record of records.slice(0, position)) table.fill(await table.decode(record));
+        for (const record of table.isComplete ? [] : records.slice(0, position)) {
+          const event = await table.decode(record);
+          Array.from((table.isRead ? table.fill(event) : table.apply(event)) ?? []);
+        }
         for (const record of records.slice(position)) Array.from(table.apply(await table.decode(record)) ?? []);
         positions[partition] = records.length;
       }
@@ -82,9 +89,15 @@ export class LocalGraph {
     }
   }
 
-  async commit(nowMs = Date.now()): Promise<void> {
+  /** Returns the names of the views that have committed. A view that needs more than `buildStepsMax` continues at the next call. */
+  async commit(nowMs = Date.now(), buildStepsMax = Infinity): Promise<string[]> {
     await this.read();
-    for (const { view, rows } of this.views.values()) {
+    const committed: string[] = [];
+    for (const [name, { view, rows }] of this.views) {
+      let isBuilt = view.build(nowMs);
+      for (let steps = 0; !isBuilt && steps < buildStepsMax; steps++) isBuilt = view.build(nowMs);
+      if (!isBuilt) continue;
+      committed.push(name);
       const changed = new Set<unknown>();
       for (const { key, value } of [...view.commit(nowMs)].flat()) {
         const id = identityOf(key);
@@ -96,6 +109,11 @@ export class LocalGraph {
         else rows.delete(id);
       }
     }
+    return committed;
+  }
+
+  faultsOf(name: string): readonly ViewFault[] {
+    return this.views.get(name)!.view.faults;
   }
 
   /** The rows of the last commit. They have the columns of the view's sink. */

@@ -36,10 +36,13 @@ export async function latestCommit(
 
   const tables = views.map(({ name }) => queries.runningQueryOf(name)!);
   const ids = tables.map(({ applicationId }) => applicationId);
-  const { ends, isAligned } = await queries.atOneCut(ids, ALIGNMENT_MS_MAX, (isAligned) => ({
-    ends: tables.map(({ topology }) => topology.committedEnd()),
+  const { ends, faults, isAligned } = await queries.atOneCut(ids, ALIGNMENT_MS_MAX, (isAligned) => ({
+    ends: tables.map((table) => table.committedEnd?.()),
+    faults: views.map((view) => queries.faultOf(view)),
     isAligned,
   }));
+  const wrong = faults.findIndex((fault) => fault !== undefined);
+  if (wrong >= 0) return obstacle("stopped", `The view ${nameOf(wrong)} is not copied, because ${faults[wrong]}`);
   if (ends.includes(undefined))
     return obstacle("pending", `The view ${nameOf(ends.indexOf(undefined))} is being computed.`);
   if (!isAligned) return obstacle("pending", "A view is behind the others; SHOW VIEWS shows their lags.");
@@ -54,6 +57,7 @@ export async function latestCommit(
     columns: viewColumnsOf(view),
     end: { log: found[index]!, offset: ends[index]! },
     warning: queries.checkFreshness(view, true)[0],
+    lagMs: queries.progressOf(view.name)?.lagMs,
   }));
   for (const [index, { end }] of committed.entries()) {
     const { position } = wanted[index]!;
@@ -80,10 +84,10 @@ async function viewsOf(wanted: ViewCommitRequest["views"], caller: Caller, { que
     if (source === undefined) return obstacle("missing", `The view ${name} does not exist.`);
     if (source.view === undefined)
       return obstacle("unsuitable", `${name} is not a view. Create a view that selects its columns.`);
-    if (!source.view.followsCommits)
+    if (!source.view.isShared)
       return obstacle(
         "unsuitable",
-        `The view ${name} does not follow the commits of a database. It must read only captured tables and such views, and have one partition.`,
+        `The view ${name} does not follow the commits of a database. It must read only captured tables with compacted topics and such views, and have one partition.`,
       );
   }
   return found as Source[];

@@ -9,11 +9,12 @@ import type { StoreSnapshot } from "@moldau/streams";
 import type { QueryHost } from "../host";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import type { QueryRun } from "../running/query-run";
-import { retrying, tableOf, withHttpErrors } from "./store-rows";
-import type { Pinned } from "./view-snapshots";
+import { backOff, untilReadable } from "./readable-views";
+import { readableSnapshotOf, retrying, tableOf, withHttpErrors } from "./store-rows";
+import { NOT_COMPUTED, type Pinned } from "./view-snapshots";
 
-/** How long a query waits for a view that has not reached the commit of the others. */
-const ALIGNMENT_MS_MAX = 2_000;
+/** How long a query waits for a view that has not reached the commit of the others, in all and for one attempt. */
+const ALIGNMENT = { msMax: 5_000, attemptMs: 1_000 };
 
 /** The snapshots that a query holds until `close`. They are aligned if all of them show the same commit. */
 interface Pin {
@@ -32,21 +33,39 @@ export async function atOneCommit<T>(
   run: QueryRun,
   work: (services: Services) => Promise<T>,
 ): Promise<T> {
-  const views = [...new Map(sources.map((each) => [each.name, each])).values()].filter(
-    ({ view }) => view?.followsCommits,
-  );
+  const views = [...new Map(sources.map((each) => [each.name, each])).values()].filter(({ view }) => view?.isShared);
   if (views.length === 0) return work(services);
-  const names = views.map(({ name }) => name);
-  const pin = await retrying(names.join(", "), run, () => pinAnywhere(views, request, services, run));
+  const pin = await pinAligned(views, request, services, run);
   try {
-    if (!pin.isAligned && names.length > 1)
-      run.errors.note(
-        `${names.map(quoteName).join(", ")} may show different commits, because one of them is behind the others.`,
-      );
     run.warnOfStaleness(pin.warnings);
     return await work({ ...services, pinned: pin.pinned });
   } finally {
     pin.close();
+  }
+}
+
+/** Rejects with 409 if several views do not reach one commit. */
+async function pinAligned(
+  views: readonly Source[],
+  request: QueryRequest,
+  services: Services,
+  run: QueryRun,
+): Promise<Pin> {
+  const names = views.map(({ name }) => quoteName(name)).join(", ");
+  const deadlineMs = performance.now() + ALIGNMENT.msMax;
+  for (let retries = 0; ; retries++) {
+    const pin = await retrying(names, run, () => pinAnywhere(views, request, services, run));
+    if (pin.isAligned || views.length === 1) return pin;
+    pin.close();
+    await untilReadable(views, services.host, run.signal);
+    if (performance.now() >= deadlineMs) {
+      const cause = pin.warnings[0] ?? "Try again later; SHOW VIEWS shows their lags.";
+      throw new HttpError(
+        NOT_COMPUTED,
+        `${names} cannot be read together, because they show different commits. ${cause}`,
+      );
+    }
+    await backOff(retries, run.signal);
   }
 }
 
@@ -102,14 +121,14 @@ async function pinAnywhere(
 function pinHere(views: readonly Source[], host: QueryHost): Promise<Pin> {
   const names = views.map(({ name }) => name);
   const ids = names.map((name) => tableOf(name, host).applicationId);
-  return host.atOneCut(ids, names.length > 1 ? ALIGNMENT_MS_MAX : 0, (isAligned) => {
+  return host.atOneCut(ids, names.length > 1 ? ALIGNMENT.attemptMs : 0, (isAligned) => {
     const warnings = views.flatMap((view) => host.checkFreshness(view, true));
     const local = new Map<string, StoreSnapshot>();
     const close = (): void => local.forEach((snapshot) => snapshot.close());
     try {
-      for (const name of names) {
-        const snapshot = tableOf(name, host).wholeSnapshot?.();
-        if (snapshot) local.set(name, snapshot);
+      for (const view of views) {
+        const snapshot = readableSnapshotOf(view, host);
+        if (snapshot) local.set(view.name, snapshot);
       }
     } catch (error) {
       close();

@@ -6,7 +6,6 @@ import {
   planScan,
   pullContext,
   type Query,
-  quoteName,
   RowSorter,
   type ScanPlan,
   SeenValues,
@@ -21,8 +20,8 @@ import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { QueryRun } from "../running/query-run";
 import type { QuerySettings } from "../settings";
-import { untilComputed } from "./building-views";
 import { ONE_ROW, overOneRow } from "./one-row";
+import { untilResult } from "./readable-views";
 import { type Producer, type RowScan, type RowVisitor, scanOf } from "./row-scan";
 import { readStores } from "./store-rows";
 
@@ -118,28 +117,17 @@ export async function readRows(
   await reader.scan(spans, run, each);
 }
 
-/** How long a query waits for a replaced view before it reads the topic. A small view is computed within this time. */
-const REPLACEMENT_MS_MAX = 1_000;
-
-/** Reads a view from its store. While the store has no result, it reads the previous result from the view's topic, or waits. */
+/** Reads a view from its store, once that has a result. If its query is not running, it reads the last result from its topic. */
 function readView(scan: RowScan, request: QueryRequest, services: Services, run: QueryRun, visit: RowVisitor) {
   const { source } = scan;
   const { host, reader, tables } = services;
   const done = new Set<number>();
   const hasRecords = async () =>
     (await reader.spansOf(source.topic, { start: "earliest" })).some(({ from, to }) => from < to);
-  return untilComputed(source, host, run.signal, async (waitedMs) => {
-    const isRunning = host.runningQueryOf(source.name) !== undefined;
-    if (isRunning && (await readStores(scan, request, services, run, visit, done))) return true;
-    // A view has a generation once it has been replaced, and its topic then still has the previous result.
-    const mayHaveResult = !isRunning || (source.view!.generation && waitedMs >= REPLACEMENT_MS_MAX);
+  return untilResult(source, host, run.signal, async () => {
+    if (host.runningQueryOf(source.name)) return readStores(scan, request, services, run, visit, done);
     // Rows of the store that have already been returned must not be mixed with those of the topic.
-    if (!mayHaveResult || done.size > 0) return false;
-    if (host.progressOf(source.name) && !(await hasRecords())) return false;
-    if (isRunning)
-      run.errors.note(
-        `${quoteName(source.name)} is still being computed, so these are the rows that its topic has so far.`,
-      );
+    if (done.size > 0 || (host.progressOf(source.name) && !(await hasRecords()))) return false;
     await tables.read(scan, run, visit);
     return true;
   });

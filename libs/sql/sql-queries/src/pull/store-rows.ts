@@ -4,13 +4,13 @@ import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, timerMs } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
-import { type Access, columnsOf, type Materialization } from "@moldau/sql";
-import { StreamsRuntimeError } from "@moldau/streams";
+import { type Access, columnsOf, type Materialization, type Source } from "@moldau/sql";
+import { type StoreSnapshot, StreamsRuntimeError } from "@moldau/streams";
 import type { KeyValueEntry, StoreView, WindowEntry } from "@moldau/topology";
 import type { QueryHost, RunningTable } from "../host";
 import type { QueryRequest, Services } from "../prepared-query";
 import type { QueryRun } from "../running/query-run";
-import { isBuilding } from "./building-views";
+import { isReadable } from "./readable-views";
 import type { RowScan, RowVisitor } from "./row-scan";
 import { NOT_COMPUTED, whileReadable } from "./view-snapshots";
 
@@ -24,7 +24,7 @@ type Entry = KeyValueEntry<Row, unknown> & Partial<WindowEntry<Row, unknown>>;
 
 /**
  * Retries while partitions are unavailable, except those of which some rows have been returned. Resolves with false if the table is a
- * view that has no whole result yet. `done` collects the partitions that have been read, and that another call then omits.
+ * view that has no whole result yet, or a wrong one. `done` collects the partitions that have been read, and that another call then omits.
  */
 export async function readStores(
   scan: RowScan,
@@ -60,7 +60,7 @@ export async function readStores(
     }
   };
   // A pin is the snapshot of a view that this query holds. If it is lost, a retry cannot get it back.
-  const isPinned = scan.source.view?.followsCommits && (pinned?.remote ?? pinned?.local?.has(name));
+  const isPinned = scan.source.view?.isShared && (pinned?.remote ?? pinned?.local?.has(name));
   try {
     await retrying(name, run, attempt, () => !isPartlyRead && !isPinned);
     return true;
@@ -123,6 +123,11 @@ export function tableOf(name: string, host: QueryHost): RunningTable {
   return table;
 }
 
+/** The rows of a view that follows commits. Undefined unless they are a whole result without a fault. @throws if it runs elsewhere */
+export function readableSnapshotOf(view: Source, host: QueryHost): StoreSnapshot | undefined {
+  return host.faultOf(view) === undefined ? tableOf(view.name, host).wholeSnapshot?.() : undefined;
+}
+
 /** The keys to look up; undefined for a scan. The store of a view has its keys as text, in which numbers have another order. */
 function keysOf({ source, access: { keys, leadingRange } }: RowScan): readonly Row[] | undefined {
   const [column, other] = columnsOf(source, "key");
@@ -165,7 +170,7 @@ async function readPartition(
     const shared = services.pinned?.local?.get(scan.source.name);
     // Only the view's server knows its lag, and the view may have moved here since the query began.
     const stale = shared ? [] : services.host.checkFreshness(scan.source, true);
-    const snapshot = shared ?? table.wholeSnapshot();
+    const snapshot = shared ?? readableSnapshotOf(scan.source, services.host);
     if (snapshot === undefined) throw notComputed();
     run.warnOfStaleness(stale);
     const reading = keys
@@ -176,7 +181,7 @@ async function readPartition(
       : services.views.read(table, snapshot, scan, run, visit);
     return reading.finally(() => shared ?? snapshot.close());
   }
-  if (isBuilding(scan.source, services.host)) throw notComputed();
+  if (!isReadable(scan.source, services.host)) throw notComputed();
   await run.forEach(entriesOf(topology.store(materialization.store, { partition })), visitEntry);
   if (keys === undefined && !topology.queryMetadataForStore(materialization.store)[partition]?.isLocal) {
     throw new HttpError(503, `partition ${partition} has moved during the scan`);

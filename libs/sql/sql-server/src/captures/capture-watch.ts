@@ -43,6 +43,21 @@ export class CaptureWatch {
     return mark.stale && `the capture ${mark.capture} is bringing ${topic} up to date. ${mark.stale.cause}`;
   }
 
+  /** Whether the capture is reading or repairing the table, so that its topic has only a part of the rows. */
+  isRepairing(topic: string): boolean {
+    return this.marks.markOf(topic)?.stale !== undefined;
+  }
+
+  /** Why a query that reads only these topics lacks rows of inheriting tables, as sentences that begin in lower case. */
+  omissionOf(topics: readonly string[]): string | undefined {
+    for (const topic of topics) {
+      const unread = this.marks.markOf(topic)?.heirs?.filter((heir) => !topics.includes(heir)) ?? [];
+      if (unread.length > 0)
+        return `${unread.join(", ")} INHERITS the table of ${topic}, which has only its own rows here. Add the inheriting tables to the view with UNION ALL.`;
+    }
+    return undefined;
+  }
+
   private problemOfUnmarked(topic: string): string | undefined {
     const capture = this.marks.captureWithPrefixOf(topic);
     const writers = this.connectors.filter(({ name, writes }) => name !== capture && writes.includes(topic));

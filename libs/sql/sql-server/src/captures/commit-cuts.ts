@@ -4,37 +4,19 @@
 // Only views whose sources have one partition follow commits.
 import { setTimeout as delay } from "node:timers/promises";
 import type { Admin } from "@moldau/client";
-import type { CutSource } from "@moldau/streams";
-import type { ServiceState } from "../commands/service-state";
 import type { CommitMarks } from "./commit-marks";
 
 const MARK_WAIT_MS = 50;
-/** After this time, the readers of a stale topic continue. They are warned meanwhile. */
-const STALE_MS_MAX = 60_000;
 const QUIET_MS = 25;
 const QUIET_CHECKS_MAX = 10;
 
-export class CommitCuts implements CutSource {
+export class CommitCuts {
   private markCountAtLastCut = -1;
-  /** A cache for `isDerived`, valid for this sequence number of the command topic. */
-  private derived = { sequence: -1, topics: new Set<string>() };
 
   constructor(
     private readonly marks: CommitMarks,
-    private readonly store: () => { readonly state: ServiceState; readonly admin: Admin },
+    private readonly admin: Admin,
   ) {}
-
-  /** Whether a view that follows commits outside the shared graph writes the topic. */
-  isDerived(topic: string): boolean {
-    const { sequence, queries } = this.store().state;
-    if (this.derived.sequence !== sequence) {
-      const topics = [...queries.values()].flatMap(({ sink: { view, topic } }) =>
-        view?.followsCommits && !view.isShared ? topic : [],
-      );
-      this.derived = { sequence, topics: new Set(topics) };
-    }
-    return this.derived.topics.has(topic);
-  }
 
   /**
    * Returns the next cut of `topics`, of which `changed` have new records. An end is undefined while its topic is stale and its
@@ -51,9 +33,7 @@ export class CommitCuts implements CutSource {
     this.markCountAtLastCut = marks.count;
     for (const topic of topics) {
       const mark = marks.markOf(topic);
-      if (!mark) continue;
-      const readersMustWait = mark.stale && mark.stale.forMs < STALE_MS_MAX;
-      ends.set(topic, readersMustWait ? undefined : mark.ends[0]);
+      if (mark) ends.set(topic, mark.stale ? undefined : mark.ends[0]);
     }
     return ends;
   }
@@ -61,7 +41,7 @@ export class CommitCuts implements CutSource {
   private async quietEndsOf(topics: readonly string[]): Promise<Map<string, number>> {
     const partitions = topics.map((topic) => ({ topic, partition: 0 }));
     const lookUp = async () => {
-      const ends = await this.store().admin.listOffsets(partitions, "latest", { isolation: "read_committed" });
+      const ends = await this.admin.listOffsets(partitions, "latest", { isolation: "read_committed" });
       return new Map(topics.map((topic) => [topic, ends.get(`${topic}-0`)!]));
     };
     let ends = await lookUp();

@@ -12,6 +12,8 @@ export interface TopicMark {
   readonly capture: string;
   readonly ends: readonly number[];
   readonly ageMs: number;
+  /** The topics of the tables that inherit from this one. */
+  readonly heirs: readonly string[] | undefined;
   readonly stale: { readonly cause: string; readonly forMs: number } | undefined;
 }
 
@@ -53,7 +55,13 @@ export class CommitMarks {
       if (!mark || !Object.hasOwn(mark.offsets, topic)) continue;
       const [nowMs, sinceMs] = [Date.now(), staleSinceMs.get(topic)];
       const stale = sinceMs === undefined ? undefined : { cause: mark.stale[topic]!, forMs: nowMs - sinceMs };
-      return { capture: mark.capture, ends: mark.offsets[topic]!, ageMs: nowMs - markedMs, stale };
+      return {
+        capture: mark.capture,
+        ends: mark.offsets[topic]!,
+        ageMs: nowMs - markedMs,
+        heirs: mark.heirs?.[topic],
+        stale,
+      };
     }
     return undefined;
   }
@@ -79,7 +87,7 @@ export class CommitMarks {
     await search;
   }
 
-  /** Pauses fetching while no view needs each mark at once, so that a later fetch returns several. */
+  /** Pauses fetching, so that a later fetch returns several. */
   setPaused(isPaused: boolean): void {
     for (const { reader } of this.followed.values()) reader.isPaused = isPaused;
   }

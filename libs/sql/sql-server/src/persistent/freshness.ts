@@ -1,14 +1,26 @@
-// Whether the streams and tables that persistent queries write are up to date, as far as this server knows.
+// Whether the streams and tables that persistent queries write are up to date, as far as this server knows. A result that is only out
+// of date has had its rows at an earlier time, and its readers get a warning. A view that is wrong cannot be read.
 import { countText } from "@moldau/base";
 import { affectedTopicWarning } from "@moldau/extensions";
 import { quoteName, type Source, SqlError } from "@moldau/sql";
 import type { ViewProgress } from "@moldau/sql-queries";
 import type { CaptureWatch } from "../captures/capture-watch";
+import type { IncidentKind } from "../commands/records";
 import type { ServiceState, StoredQuery } from "../commands/service-state";
+import type { HostedQuery } from "./hosted-query";
 import type { QueryRunner } from "./query-runner";
 import type { SharedIncidents } from "./shared-incidents";
+import { FAULT_KINDS, REMEDIES } from "./view-faults";
 
 const WARNINGS_MAX = 3;
+const LAG_MS_MAX = 10_000;
+
+interface Problem {
+  /** A sentence that begins in lower case. */
+  readonly text: string;
+  /** Whether the result is wrong or incomplete. */
+  readonly isFault: boolean;
+}
 
 export class Freshness {
   private writers: { readonly sequence: number; readonly bySink: Map<string, StoredQuery[]> } | undefined;
@@ -17,16 +29,18 @@ export class Freshness {
     private readonly state: ServiceState,
     private readonly runner: Pick<QueryRunner, "queries" | "isBuilding">,
     private readonly shared: Pick<SharedIncidents, "affectedTopics">,
-    private readonly captures: Pick<CaptureWatch, "problemOf" | "shortageOf">,
+    private readonly captures: Pick<CaptureWatch, "problemOf" | "shortageOf" | "isRepairing" | "omissionOf">,
   ) {}
 
   /** @throws SqlError if the server or a restore has stopped the query of a table, so that its state may be wrong */
   requireTrusted(table: string): void {
-    const { id, pauseReason } = this.writersOf(table).find((query) => query.pauseReason !== undefined) ?? {};
+    const { id, pauseReason, sink } = this.writersOf(table).find((query) => query.pauseReason !== undefined) ?? {};
     if (id === undefined) return;
     throw new SqlError(
       `${quoteName(table)} cannot be read, because its query ${id} was paused: ${pauseReason}. ` +
-        `Drop the table and create it again, or run RESUME ${quoteName(id)}; to continue with its state.`,
+        (sink!.view?.isShared
+          ? `Replace or drop the view, or run RESUME ${quoteName(id)}; to compute it again.`
+          : `Drop the table and create it again, or run RESUME ${quoteName(id)}; to continue with its state.`),
     );
   }
 
@@ -37,59 +51,77 @@ export class Freshness {
     const isStopped = query.isPaused || query.pauseReason !== undefined || hosted?.hasError;
     return {
       isNew: this.runner.isBuilding(query),
-      obstacle: isStopped ? `its query ${query.id} ${this.problemOf(query)}` : undefined,
+      lagMs: hosted?.lagMs() ?? 0,
+      obstacle: isStopped ? `its query ${query.id} ${this.obstacleOf(query)}` : undefined,
     };
   }
 
-  /**
-   * Returns the warnings for a query that reads this source. It checks the source and, transitively, all from which it is
-   * derived.
-   */
+  /** Returns the warnings for a query that reads this source. */
   warningsOf(source: Pick<Source, "name" | "topic">, { isPull }: { isPull: boolean }): string[] {
-    const problems: string[] = [];
+    // A push query receives the missing rows later, so it needs no warning while a query starts.
+    const delayOf = (query: StoredQuery) => this.delayOf(query) ?? (isPull ? this.startProblemOf(query) : undefined);
+    const problems = this.problemsOf(source, delayOf).slice(0, WARNINGS_MAX);
+    return problems.map(({ text }) => `${quoteName(source.name)} may be out of date: ${text}`);
+  }
+
+  /** Why a view is wrong or incomplete, with the remedy, as sentences that begin in lower case. */
+  faultOf(view: Pick<Source, "name" | "topic">): string | undefined {
+    return this.problemsOf(view).find(({ isFault }) => isFault)?.text;
+  }
+
+  /** Checks the source and, transitively, all from which it is derived. */
+  private problemsOf(
+    source: Pick<Source, "name" | "topic">,
+    delayOf?: (query: StoredQuery) => string | undefined,
+  ): Problem[] {
+    const problems: Problem[] = [];
+    const add = (text: string | undefined, isFault: boolean) => text !== undefined && problems.push({ text, isFault });
     const upstream = new Map([[source.name, source.topic]]);
     // Records that retention has deleted matter only if the topic is read directly, or if they were gone when a query was
     // created.
     const shortened = new Set(this.writersOf(source.name).length === 0 ? [source.topic] : []);
     for (const [name, topic] of upstream) {
       const ofCapture = this.captures.problemOf(topic);
-      if (ofCapture !== undefined) problems.push(ofCapture);
-      else if (this.shared.affectedTopics.has(topic) && this.writersOf(name).every(({ kind }) => kind === "SOURCE"))
-        problems.push(`${affectedTopicWarning(topic)}.`);
+      add(ofCapture, false);
+      if (this.shared.affectedTopics.has(topic) && this.writersOf(name).every(({ kind }) => kind === "SOURCE"))
+        add(ofCapture === undefined ? `${affectedTopicWarning(topic)}.` : undefined, true);
       const ended = this.state.endedWriters.get(name);
-      if (ended !== undefined) problems.push(`the query ${ended} was terminated.`);
+      add(ended && `the query ${ended} was terminated.`, false);
       for (const query of this.writersOf(name)) {
-        // A push query receives the missing rows later, so it needs no warning while a query starts.
-        const problem = this.problemOf(query) ?? (isPull ? this.startProblemOf(query) : undefined);
-        if (problem !== undefined) problems.push(`the query ${query.id} ${problem}`);
+        const hosted = this.runner.queries.get(query.id);
+        const fault = hosted && faultOfQuery(query, hosted);
+        const problem = this.obstacleOf(query) ?? (fault === undefined ? delayOf?.(query) : undefined);
+        add(problem && `the query ${query.id} ${problem}`, false);
+        add(fault && `the query ${query.id} ${fault}`, true);
         for (const each of query.sources) upstream.set(each.name, each.topic);
         for (const each of query.shortenedInputs ?? []) shortened.add(each);
+        // A shared view stays at the last commit while a capture repairs a table. Any other query shows the work in progress.
+        for (const each of query.sink.view?.isShared ? [] : query.sources)
+          if (this.captures.isRepairing(each.topic)) add(this.captures.problemOf(each.topic), true);
       }
     }
-    problems.push(...[...shortened].flatMap((topic) => this.captures.shortageOf(topic) ?? []));
-    return problems.slice(0, WARNINGS_MAX).map((problem) => `${quoteName(source.name)} may be out of date: ${problem}`);
+    add(this.captures.omissionOf([...upstream.values()]), true);
+    for (const topic of shortened) add(this.captures.shortageOf(topic), true);
+    return problems.filter(({ text }, index) => problems.findLastIndex((each) => each.text === text) === index);
   }
 
-  private problemOf({ id, isPaused, pauseReason }: StoredQuery): string | undefined {
+  /** Why the query does not proceed. */
+  private obstacleOf({ id, isPaused, pauseReason }: StoredQuery): string | undefined {
     if (pauseReason !== undefined) return `was paused: ${pauseReason}.`;
     if (isPaused) return `is paused. Run RESUME ${quoteName(id)}; to continue.`;
     const hosted = this.runner.queries.get(id);
     if (hosted === undefined) return "has not started yet.";
     // The error itself can quote records that the caller may not read.
-    if (hosted.hasError) return `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.`;
-    if (hosted.hasIncident("changed_key"))
-      return "lacks rows, because the primary key of a captured table has changed. Drop that table with CASCADE, and create it and its queries again.";
-    const missing = hosted.missingColumn();
-    if (missing !== undefined)
-      return `lacks a column. ${missing} Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW without that column.`;
-    if (hosted.hasIncident("lost_input") || hosted.hasIncident("misplaced_key"))
-      return `may disagree with its topics. Run EXPLAIN ${quoteName(id)}; to see why.`;
-    if (hosted.hasIncident("invalid_row"))
-      return `has met invalid records, which the processing log lists. When they are corrected, run RESUME ${quoteName(id)}; to end this warning.`;
-    if (hosted.hasIncident("inexact_value"))
-      return `has had a value that overflowed, was cut or could not be computed; the processing log names it. When all values fit, run RESUME ${quoteName(id)}; to end this warning.`;
+    return hosted.hasError ? `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.` : undefined;
+  }
+
+  private delayOf({ id }: StoredQuery): string | undefined {
+    const hosted = this.runner.queries.get(id)!;
     const backlog = hosted.backlog();
-    return backlog > 0 ? `is about ${backlog} records behind its input.` : undefined;
+    if (backlog > 0) return `is about ${backlog} records behind its input.`;
+    const lagMs = hosted.lagMs();
+    if (lagMs <= LAG_MS_MAX || hosted.initialBacklog() !== 0) return undefined;
+    return `is ${Math.round(lagMs / 1000)} s behind the commits of its database.`;
   }
 
   /** Until a query has caught up once, even a small backlog can be the whole result. */
@@ -111,4 +143,22 @@ export class Freshness {
     }
     return this.writers.bySink.get(source) ?? [];
   }
+}
+
+/** Why the result of the query is wrong, with the remedy, as a text that follows the query's name. */
+function faultOfQuery({ id, sink }: StoredQuery, hosted: HostedQuery): string | undefined {
+  const has = (kind: IncidentKind) => hosted.messageOf(kind) !== undefined;
+  const kind = sink.view?.isShared ? FAULT_KINDS.find(has) : undefined;
+  if (kind) return `has a wrong result. ${hosted.messageOf(kind)} ${REMEDIES[kind]}`;
+  if (has("changed_key"))
+    return "lacks rows, because the primary key of a captured table has changed. Drop that table with CASCADE, and create it and its queries again.";
+  if (has("missing_column")) return `lacks a column. ${hosted.messageOf("missing_column")} ${REMEDIES.missing_column}`;
+  if (has("lost_input") || has("misplaced_key"))
+    return `may disagree with its topics. Run EXPLAIN ${quoteName(id)}; to see why.`;
+  const resume = `run RESUME ${quoteName(id)}; to accept the result.`;
+  if (has("invalid_row"))
+    return `has met invalid records, which the processing log lists. When they are corrected, ${resume}`;
+  if (has("inexact_value"))
+    return `has had a value that overflowed, was cut or could not be computed; the processing log names it. When all values fit, ${resume}`;
+  return undefined;
 }

@@ -4,7 +4,7 @@
 // running → waiting, when it fails; waiting → stopped, after the backoff or when it is replaced.
 import { backoffMs, timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import { type FunctionRegistry, type LogEntry, SqlError } from "@moldau/sql";
+import { type FunctionRegistry, type LogEntry, SqlError, type ViewFault, ViewOverBudget } from "@moldau/sql";
 import { entryOfSkipped, failureHandler, type Ports, topologyOf, viewPlanOf } from "@moldau/sql-engine";
 import { type RunningTopology, type StreamsRuntime, StreamsRuntimeError } from "@moldau/streams";
 import type { IncidentKind } from "../commands/records";
@@ -27,6 +27,7 @@ import type { ProcessingLog } from "./processing-log";
 import { QueryTracer } from "./query-tracer";
 import { checkTopicIds } from "./recreated-topics";
 import { checkOffsets, MissingOffsets } from "./start-offsets";
+import { FAULT_KINDS, followsRows, textOfFault } from "./view-faults";
 
 export interface QueryServices {
   readonly settings: NodeSettings;
@@ -41,7 +42,11 @@ export interface QueryServices {
   /** Resolves when no server runs a query that the commands up to this number have ended. */
   awaitRelease(sequence: number): Promise<void>;
   /** Does nothing unless this server is the leader. */
-  rebuild(queryId: string, followsCommits: boolean): Promise<void>;
+  rebuild(queryId: string): Promise<void>;
+  /** `reason` is a clause. */
+  pause(queryId: string, reason: string): Promise<void>;
+  /** A row of a captured table does not fit the types that a shared view reads. */
+  onUnfitRow(this: void): void;
 }
 
 export interface QueryError {
@@ -98,6 +103,8 @@ export class HostedQuery {
   running: RunningQuery | undefined;
   /** Whether the query waits for an operator to set its offsets, which a member of its group would prevent. */
   lacksOffsets = false;
+  /** The faults of the last result of a shared view that this server has computed. */
+  faults: readonly ViewFault[] = [];
   /** Why the query must not run, such as a permission that its owner has lost. */
   private objection: string | undefined;
   private isTerminated = false;
@@ -170,9 +177,13 @@ export class HostedQuery {
     return this.services.incidents.find(this.query, kind) !== undefined;
   }
 
-  /** A sentence, if a captured table lacks a column that the view uses. */
-  missingColumn(): string | undefined {
-    return this.services.incidents.find(this.query, "missing_column")?.message;
+  messageOf(kind: IncidentKind): string | undefined {
+    return this.services.incidents.find(this.query, kind)?.message;
+  }
+
+  /** For how long a shared view has been behind a commit of its database. */
+  lagMs(): number {
+    return this.isShared ? this.services.sharedViews.lagMsOf(this.query) : 0;
   }
 
   status(): QueryStatus {
@@ -255,12 +266,8 @@ export class HostedQuery {
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
     const { id, sources } = this.query;
     const { incidents } = this.services;
-    if (reason === "lost_input") incidents.add(this.query, reason, entry.message);
-    else if (entry.isMisplaced) incidents.add(this.query, "misplaced_key", entry.message);
-    else if (entry.hasNewKey) incidents.add(this.query, "changed_key", entry.topic ?? "");
-    else if (entry.isInexact) incidents.add(this.query, "inexact_value", reason);
-    // The incident has only the reason, because the message could quote a record.
-    else if (invalidatesResult(this.query, entry, reason)) incidents.add(this.query, "invalid_row", reason);
+    const incident = incidentOf(this.query, entry, reason);
+    if (incident && !followsRows(this.query, incident.kind)) incidents.add(this.query, incident.kind, incident.message);
     this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;
     this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;
@@ -342,15 +349,14 @@ export class HostedQuery {
   /** Adds the view to the shared graph, in which the leader computes the views of captures together, without changelogs. */
   private startShared(): RunningQuery {
     const { query } = this;
-    const { sharedViews, functions, registry, settings, incidents } = this.services;
+    const { sharedViews, functions, registry, settings } = this.services;
     requireExactlyOnce(settings);
     let reported: ReadonlyMap<string, number> = new Map();
-    // Each computation reads all records again, but an incident that was dismissed must not return.
+    // Each computation reads all records again, but the processing log lists each only once.
     const log = (entry: LogEntry): void => {
       if (entry.offset === undefined || entry.offset >= (reported.get(entry.topic!) ?? 0)) this.drop(entry);
     };
-    const { onColumn } = new MissingColumns(query, incidents);
-    const plan = () => viewPlanOf(query, { functions, registry, log, onColumn });
+    const plan = () => viewPlanOf(query, { functions, registry, log });
     // Each server reports a query that it could not run, such as one whose function is missing.
     plan();
     const execution: Execution = sharedViews.add(query, {
@@ -361,10 +367,24 @@ export class HostedQuery {
       traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
       onFailure: failureHandler(log, query.properties, { isView: true }),
       onSkipped: (skipped) => log(entryOfSkipped(skipped)),
+      onFaults: (faults, isPublished) => this.onFaults(faults, isPublished),
       onError: (error) => void (this.running?.execution === execution && this.onFailed(error)),
     });
     this.onRunning();
     return { query, execution, startedAtMs: performance.now() };
+  }
+
+  /** An incident begins before the wrong rows are published, and ends after the right ones are. */
+  private onFaults(faults: readonly ViewFault[], isPublished: boolean): void {
+    const { incidents, onUnfitRow } = this.services;
+    this.faults = faults;
+    for (const kind of FAULT_KINDS) {
+      const fault = faults.find((each) => each.kind === kind);
+      const isNew = fault && this.messageOf(kind) !== textOfFault(fault);
+      if (isNew) incidents.set(this.query, kind, textOfFault(fault));
+      if (isNew && (kind === "invalid_row" || kind === "changed_key")) onUnfitRow();
+      if (!fault && isPublished) incidents.end(this.query, kind);
+    }
   }
 
   /** Adds the query to the Streams runtime, as a topology of its own. */
@@ -384,7 +404,6 @@ export class HostedQuery {
       internalTopicConfigs,
       traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
       checksOutput: true,
-      inLockstep: query.sink.view?.followsCommits,
       stallMsMax: STALL_MS_MAX,
       cacheBytesMax: numberOf(CACHE_BYTES),
       streamTime: query.properties[STREAM_TIME] === "java" ? "java" : "watermarks",
@@ -419,6 +438,7 @@ export class HostedQuery {
     this.lacksOffsets =
       error instanceof MissingOffsets || (error instanceof StreamsRuntimeError && error.code === "NO_OFFSET");
     if (error instanceof OutdatedView) this.requestRebuild(error);
+    else if (error instanceof ViewOverBudget) this.requestPause(error);
     else this.report(error.message.replace(RESET_ADVICE, SQL_RESET_ADVICE), "UNKNOWN");
     if (hasRunLong) this.retries = 0;
     const pauseMs = backoffMs({ firstMs: retryInitialMs, maxMs: retryMaxMs }, this.retries++, Math.random());
@@ -434,11 +454,20 @@ export class HostedQuery {
    * Requests that the view is computed again. If that fails, or this server is not the leader, the next start finds the same
    * cause.
    */
-  private requestRebuild({ message, followsCommits }: OutdatedView): void {
+  private requestRebuild({ message }: OutdatedView): void {
     this.report(`The view is computed again, because ${message}.`, "USER");
     this.services
-      .rebuild(this.query.id, followsCommits)
+      .rebuild(this.query.id)
       .catch((error: Error) => this.report(`The view cannot be computed again yet: ${error.message}.`, "USER"));
+  }
+
+  /** A restart would only spend the budget again. */
+  private requestPause({ message }: ViewOverBudget): void {
+    const reason = `${message}. Check the conditions of its joins, or raise moldau.views.budget.percent`;
+    this.report(`The view is paused, because ${reason}.`, "USER");
+    this.services
+      .pause(this.query.id, reason)
+      .catch((error: Error) => this.report(`The view cannot be paused yet: ${error.message}.`, "USER"));
   }
 
   private endWait(): void {
@@ -456,6 +485,20 @@ export class HostedQuery {
   private remember(errorMessage: string, type: QueryError["type"]): void {
     this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
   }
+}
+
+/** The incident that a record error causes, if the result may now be wrong. */
+function incidentOf(
+  query: StoredQuery,
+  entry: LogEntry,
+  reason: DropReason,
+): { kind: IncidentKind; message: string } | undefined {
+  if (reason === "lost_input") return { kind: reason, message: entry.message };
+  if (entry.isMisplaced) return { kind: "misplaced_key", message: entry.message };
+  if (entry.hasNewKey) return { kind: "changed_key", message: entry.topic ?? "" };
+  if (entry.isInexact) return { kind: "inexact_value", message: reason };
+  // The incident has only the reason, because the message could quote a record.
+  return invalidatesResult(query, entry, reason) ? { kind: "invalid_row", message: reason } : undefined;
 }
 
 /** Whether a record error leaves the query's result with a missing or wrong row. */

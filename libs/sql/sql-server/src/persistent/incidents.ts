@@ -5,6 +5,7 @@ import type { CommandStore } from "../commands/command-store";
 import { causeKey, incidentKey, type IncidentKind, type IncidentRecord } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
+import { followsRows } from "./view-faults";
 
 /** All queries of a server share a commit, so an unavailable command topic must not stop it. */
 const COMMIT_DELAY_MS_MAX = 5_000;
@@ -31,11 +32,12 @@ export class Incidents {
   ) {}
 
   /** Undefined if there was none, or if it has been dismissed. */
-  find({ id, applicationId }: StoredQuery, kind: IncidentKind): IncidentRecord | undefined {
+  find(query: StoredQuery, kind: IncidentKind): IncidentRecord | undefined {
+    const { id, applicationId } = query;
     const { incidents, state } = this.store;
     if (incidents.size + this.unconfirmed.size === 0) return undefined;
     const key = incidentKey(applicationId, kind);
-    const dismissedAt = state.dismissals.get(id) ?? -1;
+    const dismissedAt = followsRows(query, kind) ? -1 : (state.dismissals.get(id) ?? -1);
     const stored = this.hasEnded(key) ? undefined : incidents.get(key);
     return [stored, this.unconfirmed.get(key)].find((each) => each && each.sequence >= dismissedAt);
   }
@@ -45,6 +47,12 @@ export class Incidents {
     if (this.find(query, kind)) return;
     const { applicationId } = query;
     this.put(incidentKey(applicationId, kind), { applicationId, kind, message });
+  }
+
+  /** Like `add`, but replaces an incident that has another message. */
+  set(query: StoredQuery, kind: IncidentKind, message: string): void {
+    if (this.find(query, kind)?.message !== message) this.end(query, kind);
+    this.add(query, kind, message);
   }
 
   /** Ends an incident whose cause has gone. */

@@ -16,16 +16,21 @@ function open() {
     const incidents = new Incidents({ state, incidents: stored, writeIncident } as never, () => {});
     const { onColumn } = new MissingColumns(query, incidents);
     const hosted = {
-      hasIncident: () => false,
+      lagMs: () => 0,
       backlog: () => 0,
       initialBacklog: () => 0,
-      missingColumn: () => incidents.find(query, "missing_column")?.message,
+      messageOf: (kind: IncidentRecord["kind"]) => incidents.find(query, kind)?.message,
     };
     const freshness = new Freshness(
       { ...state, queries: new Map([["Q", query]]) } as never,
       { queries: new Map([["Q", hosted]]) } as never,
       { affectedTopics: new Set() },
-      { problemOf: () => undefined, shortageOf: () => undefined },
+      {
+        problemOf: () => undefined,
+        shortageOf: () => undefined,
+        isRepairing: () => false,
+        omissionOf: () => undefined,
+      },
     );
     return {
       see: (column: string, found: ColumnState["state"]) => onColumn({ table: "T", column, state: found }),

@@ -1,8 +1,9 @@
-// The incident of a view that uses a column which its captured table no longer has. It ends by itself when the column returns.
+// The incident of a view with changelogs that uses a column which its captured table no longer has. It ends by itself when the column returns.
 import { timerMs } from "@moldau/base";
-import { type ColumnState, quoteName } from "@moldau/sql";
+import type { ColumnState } from "@moldau/sql";
 import type { StoredQuery } from "../commands/service-state";
 import type { Incidents } from "./incidents";
+import { missingColumnText } from "./view-faults";
 
 /** If no further record arrives for this long, the view has read the newest one. */
 const QUIET_MS = 5000;
@@ -19,7 +20,7 @@ export class MissingColumns {
   ) {}
 
   readonly onColumn = ({ table, column, state }: ColumnState): void => {
-    const message = `The rows of ${quoteName(table)} no longer have the column ${quoteName(column)}, so the view reads it as NULL.`;
+    const message = missingColumnText({ table, column });
     const timer = this.suspected.get(message);
     if (state === "removed") return this.open(message);
     this.missing.delete(message);

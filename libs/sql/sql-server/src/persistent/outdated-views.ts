@@ -1,4 +1,4 @@
-// Checks whether a view can continue with its state. It cannot if it follows commits and a topic has gained partitions, or if
+// Checks whether a view can continue with its state. It cannot if it runs as a single task and a topic has gained partitions, or if
 // it has stood still for so long that compaction may have removed tombstones that it has not read. The leader then replaces its
 // query with a new one, which reads the sources from the beginning.
 import type { Admin } from "@moldau/client";
@@ -9,15 +9,7 @@ import { describeExisting } from "./start-offsets";
 const SAFE_SHARE = 0.9;
 
 /** A view must be computed again. The message is a clause that follows "because". */
-export class OutdatedView extends Error {
-  constructor(
-    reason: string,
-    /** Whether the new query can follow commits. */
-    readonly followsCommits: boolean,
-  ) {
-    super(reason);
-  }
-}
+export class OutdatedView extends Error {}
 
 /** Resolves with a warning if the view may have missed deletes, but cannot get a new query. @throws OutdatedView */
 export async function checkView(query: StoredQuery, admin: Admin): Promise<string | undefined> {
@@ -27,7 +19,7 @@ export async function checkView(query: StoredQuery, admin: Admin): Promise<strin
     [...query.sources, query.sink].map(({ topic }) => topic),
   );
   const grown = followsCommits ? topics.find(({ partitions }) => partitions > 1) : undefined;
-  if (grown) throw new OutdatedView(`topic ${grown.topic} has gained partitions`, false);
+  if (grown) throw new OutdatedView(`topic ${grown.topic} has gained partitions`);
   const inputs = topics.filter(({ topic }) => topic !== query.sink.topic);
   // Only these topics have the time of the write as their timestamps.
   const checked = query.sources.filter(
@@ -48,7 +40,7 @@ export async function checkView(query: StoredQuery, admin: Admin): Promise<strin
     const starts = expiring.length === 0 ? [] : [...(await admin.listOffsets(expiring, "earliest")).values()];
     if (starts.some((start) => start !== 0))
       return `The view may have surplus rows, because ${reason}. It is not computed again, because retention has deleted other records of its sources.`;
-    throw new OutdatedView(reason, followsCommits);
+    throw new OutdatedView(reason);
   }
   return undefined;
 }

@@ -18,7 +18,7 @@ const SETTLED_POLLS = 5;
 export async function startOneByOne(node: SqlNode, { culprit, onTrial }: Probation): Promise<void> {
   const { store, runner, settings } = node;
   if (culprit !== undefined) {
-    await pause(node, culprit).catch(({ message }: Error) =>
+    await pauseWithReason(node, culprit).catch(({ message }: Error) =>
       settings.log("warn", `cannot pause the query ${culprit.queryId}: ${message}`),
     );
   }
@@ -41,7 +41,8 @@ function isSettled(hosted: HostedQuery | undefined): boolean {
   return state === "RUNNING" && lag === 0 && tasks.length > 0;
 }
 
-async function pause(node: SqlNode, { queryId, reason }: Culprit): Promise<void> {
+/** Pauses a query on behalf of the server. Its result cannot be read until it is resumed. */
+export async function pauseWithReason(node: SqlNode, { queryId, reason }: Culprit): Promise<void> {
   const { store, clients, functions } = node;
   const text = `PAUSE ${quoteName(queryId)};`;
   await store.change(async (append) => {

@@ -14,6 +14,7 @@ import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import type { Incidents } from "./incidents";
 import { replacedIncidents } from "./replaced-incidents";
+import { followsRows, REMEDIES } from "./view-faults";
 
 export class SharedIncidents {
   affectedTopics: ReadonlySet<string> = new Set();
@@ -64,7 +65,8 @@ export class SharedIncidents {
       const own = this.incidents.find(query, key);
       const shared = record?.incidents.find((each) => each.key === key);
       if (shared && shared.atMs === own?.timestampMs) {
-        if (shared.isAcknowledged) await this.store.writeIncident(incidentKey(query.applicationId, key), null);
+        if (shared.isAcknowledged && !followsRows(query, key))
+          await this.store.writeIncident(incidentKey(query.applicationId, key), null);
         continue;
       }
       if (shared && !shared.isAcknowledged) await this.admin.changeWorkload({ action: "resolve", workload, key });
@@ -73,7 +75,12 @@ export class SharedIncidents {
   }
 }
 
-function incidentOf({ id, sink }: StoredQuery, { kind, message, timestampMs }: IncidentRecord): Incident {
+function incidentOf(query: StoredQuery, { kind, message, timestampMs }: IncidentRecord): Incident {
+  const { id, sink } = query;
   const facts = { message, query: quoteName(id), sink: quoteName(sink.name) };
-  return { ...incident(kind, facts), atMs: timestampMs };
+  const own = followsRows(query, kind) && {
+    message: `${facts.sink} cannot be read. ${message}`,
+    repair: REMEDIES[kind],
+  };
+  return { ...incident(kind, facts), ...own, atMs: timestampMs };
 }

@@ -4,7 +4,8 @@
 // the inputs of a view have reached a cut, its changes are "staged": collected for the next Kafka transaction.
 import { isNativeError } from "node:util/types";
 import { createPartitionReaders, type IncomingRecord, type PartitionReaders } from "@moldau/client";
-import { type GraphTable, type TableEvent, ViewGraph } from "@moldau/sql";
+import { type Cut, type GraphTable, type TableEvent, type TableProgress, ViewGraph } from "@moldau/sql";
+import { keyErrorOf } from "@moldau/sql-engine";
 import type { ScratchStore } from "@moldau/state-store";
 import { SILENCE_MS_MAX } from "../captures/capture-watch";
 import type { CommitMarks } from "../captures/commit-marks";
@@ -15,7 +16,7 @@ import { bytesOf, type ViewRecord } from "./published-rows";
 import type { SharedView } from "./shared-view";
 import { TopicFeed } from "./topic-feed";
 import type { InputTopic } from "./topic-watch";
-import type { Cut, Stage, ViewOutput } from "./view-output";
+import type { Stage, ViewOutput } from "./view-output";
 
 /** The changes of one view beyond this take several transactions. */
 const STAGE_MAX = { records: 128 * 1024, bytes: 32 << 20 };
@@ -25,7 +26,7 @@ const FETCH_WAIT_MS = 500;
 export class OverBudget extends Error {}
 
 export interface ComputationServices {
-  readonly settings: Pick<NodeSettings, "client">;
+  readonly settings: Pick<NodeSettings, "client" | "viewBudgetPercent">;
   readonly marks: CommitMarks;
   readonly outputs: ReadonlyMap<string, ViewOutput>;
   readonly pace: Pace;
@@ -46,6 +47,8 @@ export class Computation {
   private readonly graph: ViewGraph;
   /** A group of readers has each partition only once. */
   private readonly readers: { readonly group: PartitionReaders; readonly topics: Set<string> }[] = [];
+  /** The members whose faults have yet to be confirmed by a transaction. */
+  private readonly staged = new Set<Member>();
   private nowMs = 0;
 
   /** Without `store`, the state is on the heap, up to `bytesMax`. */
@@ -53,7 +56,11 @@ export class Computation {
     private readonly state: { readonly store?: ScratchStore | undefined; readonly bytesMax: number },
     private readonly services: ComputationServices,
   ) {
-    this.graph = new ViewGraph({ store: state.store });
+    this.graph = new ViewGraph({
+      store: state.store,
+      budgetScale: (services.settings.viewBudgetPercent ?? 100) / 100,
+      keyErrorOf,
+    });
   }
 
   /** `topics` has the sources that are not shared views. Call `connect` after the last one. @throws SqlError */
@@ -77,9 +84,10 @@ export class Computation {
     for (const feed of this.feeds.values()) feed.onFields();
     for (const [table, output] of this.derived) {
       if (table.isComplete) continue;
-      const hasRows = this.readersOf(table).some(({ phase }) => phase !== "new");
+      const use = (event: TableEvent) => (table.isRead ? table.fill(event) : table.apply(event));
       await this.guarded(table, async () => {
-        await this.derive(table, output.rows.all(), (event) => (hasRows ? table.fill(event) : table.apply(event)));
+        await this.derive(table, output.rows.all(), use);
+        await this.derive(table, output.held?.records ?? [], use);
         table.complete();
       });
     }
@@ -87,10 +95,13 @@ export class Computation {
 
   /** Removes these views, and those whose input has changes that will not be published. */
   async remove(isUnwanted: (member: Member) => boolean): Promise<void> {
-    const gone = [...this.members.values()].filter((member) => this.isLost(member) || isUnwanted(member));
-    for (const { view, computed } of gone) {
-      this.members.delete(view);
-      await this.services.pace.exhaust(this.graph.remove(computed));
+    const isGone = (member: Member): boolean =>
+      this.isLost(member) || isUnwanted(member) || this.writersOf(member).some((each) => each.pending && isGone(each));
+    for (const member of [...this.members.values()].filter(isGone)) {
+      member.end();
+      member.computed.cancel();
+      this.members.delete(member.view);
+      await this.services.pace.exhaust(this.graph.remove(member.computed));
     }
     const tables = new Set(this.graph.tables);
     for (const table of this.derived.keys()) if (!tables.has(table)) this.derived.delete(table);
@@ -101,10 +112,29 @@ export class Computation {
     }
   }
 
-  /** Applies some records of the table that is closest to its target cut. Returns whether there were any. @throws OverBudget */
-  async step(): Promise<boolean> {
+  /** Ends the work of the views that have been removed, also in the middle of a step. */
+  cancelRemoved(): void {
+    for (const { view, computed } of this.members.values()) if (!this.services.isRunning(view)) computed.cancel();
+  }
+
+  /** The tables and the views for a round of the scheduler. */
+  outline() {
+    const views = new Set<Member>();
+    const visit = (member: Member): void => {
+      if (views.has(member)) return;
+      this.writersOf(member).forEach(visit);
+      views.add(member);
+    };
+    this.members.forEach(visit);
+    this.nowMs = Math.max(this.nowMs, Date.now());
+    const tables = [...this.feeds.values()].map(({ progress }) => progress);
+    return { tables, views: [...views], isLost: (member: Member) => this.isLost(member) };
+  }
+
+  /** Applies some records of the first table that has any. Returns whether there were any. @throws OverBudget */
+  async apply(tables: readonly TableProgress[]): Promise<boolean> {
     this.checkState();
-    const feeds = [...this.feeds.values()].sort((a, b) => a.remaining - b.remaining);
+    const feeds = [...this.feeds.values()].sort((a, b) => tables.indexOf(a.progress) - tables.indexOf(b.progress));
     for (const feed of feeds) if (await this.guarded(feed.table, () => feed.step())) return true;
     for (const feed of feeds) if (await this.guarded(feed.table, () => feed.fill())) return true;
     return false;
@@ -114,80 +144,108 @@ export class Computation {
   async changedTopics(): Promise<string[]> {
     const topics = [];
     for (const feed of this.feeds.values())
-      if (await this.guarded(feed.table, () => feed.needsCut || !feed.target)) topics.push(feed.topic);
+      if (await this.guarded(feed.table, () => feed.needsCut)) topics.push(feed.topic);
     return topics;
   }
 
-  /** Publishes the views whose inputs are at a cut, each after those that it reads. @throws OverBudget */
-  async commit(current: Cut): Promise<void> {
-    this.nowMs = Math.max(this.nowMs, Date.now());
-    const visited = new Set<Member>();
-    const visit = async (member: Member): Promise<void> => {
-      if (visited.has(member)) return;
-      visited.add(member);
-      for (const writer of this.writersOf(member)) await visit(writer);
-      const cut = this.isLost(member) ? undefined : member.reachedCut(current);
-      if (cut === undefined) return;
-      await this.stage(member, cut);
-      const stages = [...this.services.outputs.values()].flatMap(({ stage }) => stage ?? []);
-      if (exceedLimit(stages)) await this.services.publish();
-    };
-    for (const member of this.members.values()) await visit(member);
-    await this.services.publish();
-    for (const member of visited) if (member.phase === "computed" && !this.isLost(member)) member.phase = "published";
-  }
-
-  async close(): Promise<void> {
-    this.state.store?.close();
-    await Promise.all(this.readers.map(({ group }) => group.close()));
+  /** Builds a view until the next pause is due. Returns whether it is built. @throws OverBudget */
+  build({ view, computed }: Member): boolean {
+    let isBuilt = false;
+    try {
+      do isBuilt = computed.build(this.nowMs);
+      while (!isBuilt && !this.services.pace.isDue);
+    } catch (error) {
+      this.services.fail(view, error as Error);
+      return false;
+    }
+    this.checkState();
+    return isBuilt;
   }
 
   /**
    * Stages the changes of a view, and passes them to the views that read it. A stage that grows too large is published early,
-   * without a cut.
+   * without a cut. Returns false if it has stopped at `untilMs`. @throws OverBudget
    */
-  private async stage(member: Member, cut: Cut): Promise<void> {
+  async stage(member: Member, cut: Cut, untilMs: number): Promise<boolean> {
     const { services } = this;
-    const { view, output, headers } = member;
-    const begin = (): Stage => ({
+    const { view, output, computed } = member;
+    if (!member.pending) this.begin(member);
+    [output.stage, output.held] = [output.held ?? this.newStage(member), undefined];
+    while (await this.stageNext(member)) {
+      this.checkState();
+      if (exceedLimit([output.stage])) await services.publish().then(() => (output.stage = this.newStage(member)));
+      if (services.pace.isDue) await services.pace.pause();
+      if (!member.isDetached || performance.now() < untilMs) continue;
+      [output.stage, output.held] = [undefined, output.stage];
+      return false;
+    }
+    member.end();
+    if (this.isLost(member)) return true;
+    output.stage.cut = cut;
+    member.headers = [];
+    view.options.onFaults(computed.faults, false);
+    this.staged.add(member);
+    if (exceedLimit([...services.outputs.values()].flatMap(({ stage }) => stage ?? []))) await services.publish();
+    return true;
+  }
+
+  async publish(): Promise<void> {
+    await this.services.publish();
+    for (const member of this.staged)
+      if (!this.isLost(member)) member.view.options.onFaults(member.computed.faults, true);
+    this.staged.clear();
+  }
+
+  async close(): Promise<void> {
+    for (const member of this.members.values()) member.end();
+    this.state.store?.close();
+    await Promise.all(this.readers.map(({ group }) => group.close()));
+  }
+
+  private begin(member: Member): void {
+    // The views of one transaction have the same NOW().
+    if (this.staged.size === 0) this.nowMs = Math.max(this.nowMs, Date.now());
+    // A first result that was given up still has the scratch store.
+    if (member.phase !== "published") for (const other of this.members.values()) other.end();
+    member.begin(this.nowMs, this.services.scratch);
+  }
+
+  private newStage(member: Member): Stage {
+    return {
       records: [],
       bytes: 0,
-      headers,
-      positions: member.positions(),
+      headers: member.headers,
+      positions: member.pendingPositions,
       cut: undefined,
       isWithdrawn: () => this.isLost(member),
-      onRejected: (error) => this.reject(view, error),
+      onRejected: (error) => this.reject(member.view, error),
+    };
+  }
+
+  /** Adds the next records of the pending result to the stage. Returns false at its end, and if the view is lost. */
+  private async stageNext(member: Member): Promise<boolean> {
+    const { view, output } = member;
+    if (this.isLost(member)) return false;
+    const next = await attempt(async () => {
+      const result = member.pending!.next();
+      if (!result.done && result.value.length > 0)
+        await output.current!.codec.learn(result.value.find(({ value }) => value) ?? result.value[0]!);
+      return result;
     });
-    const dependents = [...this.derived].flatMap(([table, writer]) => (writer === output ? table : []));
-    const differences = member.differences(this.nowMs, services.scratch)[Symbol.iterator]();
-    try {
-      for (output.stage = begin(); ;) {
-        const next = await attempt(async () => {
-          const result = differences.next();
-          if (!result.done && result.value.length > 0)
-            await output.current!.codec.learn(result.value.find(({ value }) => value) ?? result.value[0]!);
-          return result;
-        });
-        if (isNativeError(next)) return services.fail(view, next);
-        if (next.done) break;
-        const stage: Stage = output.stage!;
-        for (const record of next.value) {
-          stage.records.push(record);
-          stage.bytes += record.key.length + (record.value?.length ?? 0);
-        }
-        for (const table of next.value.length > 0 ? dependents : []) {
-          await this.guarded(table, () => this.derive(table, next.value, (event) => table.apply(event)));
-          for (const reader of this.readersOf(table)) reader.onRecords([{ headers: [...headers] }], next.value.length);
-        }
-        this.checkState();
-        if (exceedLimit([stage])) await services.publish().then(() => (output.stage = begin()));
-        if (services.pace.isDue) await services.pace.pause();
-      }
-      output.stage!.cut = cut;
-      member.headers = [];
-    } finally {
-      differences.return?.();
+    if (isNativeError(next)) this.services.fail(view, next);
+    if (isNativeError(next) || next.done) return false;
+    const stage = output.stage!;
+    for (const record of next.value) {
+      stage.records.push(record);
+      stage.bytes += record.key.length + (record.value?.length ?? 0);
     }
+    for (const [table, writer] of next.value.length > 0 ? this.derived : []) {
+      if (writer !== output) continue;
+      await this.guarded(table, () => this.derive(table, next.value, (event) => table.apply(event)));
+      for (const reader of this.readersOf(table))
+        reader.onRecords([{ headers: [...stage.headers] }], next.value.length);
+    }
+    return true;
   }
 
   private reject(view: SharedView, cause: Error): void {
@@ -201,7 +259,7 @@ export class Computation {
   private async derive(
     table: GraphTable,
     records: Iterable<ViewRecord>,
-    use: (event: TableEvent) => unknown,
+    use: (event: TableEvent) => Iterable<void> | undefined,
   ): Promise<void> {
     const { pace } = this.services;
     const { topic, end: offset } = this.derived.get(table)!;
@@ -209,7 +267,8 @@ export class Computation {
     for (const { key, value, timestampMs } of records) {
       const bytes = { key: bytesOf(key), value: value === null ? null : bytesOf(value) };
       const event = table.decode({ topic, partition: 0, offset, timestampMs, headers: [], ...bytes });
-      use(event instanceof Promise ? await event : event);
+      const work = use(event instanceof Promise ? await event : event);
+      if (work) await pace.exhaust(work);
       if (++count % 256 === 0 && pace.isDue) await pace.pause();
     }
   }

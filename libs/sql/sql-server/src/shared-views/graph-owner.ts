@@ -3,9 +3,7 @@
 // table up to its target cut, and an "output" is the topic of a view. After it has fenced the former owner, it repeats these steps:
 //
 //   reconcile   open the topics of new views, and add and remove views
-//   cut         take the latest commit marks
-//   advance     apply records up to that cut; a table that takes too long is left behind with its target
-//   commit      publish the views whose tables are all at one cut, in one transaction
+//   round       perform the steps that `CommitScheduler` decides on, which end with one transaction for all views
 //   rest        wait for records, and keep the distance between two transactions
 import { rmSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +11,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { getHeapStatistics } from "node:v8";
 import { timerMs } from "@moldau/base";
 import { Condition } from "@moldau/services-kit";
+import { CommitScheduler, Gathering, type Outcome, type Step, TICK_MS } from "@moldau/sql";
 import type { RegistryPort } from "@moldau/sql-engine";
 import { ScratchStore } from "@moldau/state-store";
 import { CommitCuts } from "../captures/commit-cuts";
@@ -36,18 +35,12 @@ import {
   shapesOf,
   topicsOf,
 } from "./topic-watch";
-import { type Cut, ViewOutput } from "./view-output";
+import { ViewOutput } from "./view-output";
 
 /** The default minimum time between transactions, because a transaction costs more than a few changes do. */
 const COMMIT_INTERVAL_MS = 200;
 /** Fetching resumes this long before the next cut. */
 const FETCH_LEAD_MS = 15;
-/** How long the views of other tables wait for a table that has not reached the cut. */
-const PATIENCE_MS = 500;
-/** Conditions on NOW() are evaluated this often. */
-const TICK_MS = 1_000;
-/** Views that are created together start together, so that their tables are read once. */
-const GATHER = { quietMs: 200, msMax: 2_000 };
 const TOPIC_CHECK_MS = 3_000;
 const POLICY_CHECK_MS = 60_000;
 const HEAP_SHARE = 0.5;
@@ -72,6 +65,7 @@ export class GraphOwner {
   /** Resolves with the error that has stopped the graph, or with undefined after `close`. */
   readonly ended: Promise<Error | undefined>;
   readonly publisher: Publisher;
+  readonly startMs = performance.now();
   private readonly stopping = new AbortController();
   private readonly pace = new Pace(this.stopping.signal);
   private readonly cuts: CommitCuts;
@@ -80,7 +74,8 @@ export class GraphOwner {
   private readonly published: ScratchStore;
   private computation: Computation | undefined;
   private isOnDisk = false;
-  private cut: Cut = { number: 0, ends: new Map() };
+  private readonly scheduler = new CommitScheduler<Member>();
+  private readonly gathering = new Gathering();
   private readonly opening = new Set<ViewOutput>();
   /** The outputs whose rows cannot be trusted. */
   private readonly discarded = new WeakSet<ViewOutput>();
@@ -90,16 +85,11 @@ export class GraphOwner {
   /** `wake` sets both flags. `hasNews` is cleared at the start of each round, and `hasRecords` before each step. */
   private hasNews = false;
   private hasRecords = false;
-  /** The views that wait to start together: when the first and the last one arrived, and their number. */
-  private gathering: { firstMs: number; lastMs: number; count: number } | undefined;
-  /** The time since which a table has been behind its target. It is undefined if no table is behind. */
-  private behindSinceMs: number | undefined;
-  private patienceMs = PATIENCE_MS;
   private outputCount = 0;
 
   constructor(private readonly services: OwnerServices) {
     const { settings, store, marks, beforeCommit } = services;
-    this.cuts = new CommitCuts(marks, () => store);
+    this.cuts = new CommitCuts(marks, store.admin);
     this.directory = join(settings.stateDir, `${settings.prefix}views`);
     this.budgetBytes = settings.viewMemoryBytes ?? HEAP_SHARE * getHeapStatistics().heap_size_limit;
     this.published = this.scratch("published");
@@ -125,17 +115,37 @@ export class GraphOwner {
     this.news.notify();
   };
 
+  /** Call it when views have been added, paused or removed. */
+  onChanged(): void {
+    this.computation?.cancelRemoved();
+    this.wake();
+  }
+
   progressOf(view: SharedView): ViewProgress {
     const member = this.computation?.members.get(view);
-    const feeds = member?.inputs.feeds ?? [];
-    const positions = member?.positions() ?? this.outputs.get(view.query.sink.topic)?.positions;
+    const outage = member?.inputs.feeds.find((feed) => feed.outage)?.outage;
+    return { lag: this.lagOf(view.query), hasCaughtUp: member?.phase === "published", outage };
+  }
+
+  /** The records after the published positions of a view, and of the views that it reads. */
+  private lagOf({ sink, sources }: StoredQuery, visited = new Set<string>()): number {
+    const positions = this.outputs.get(sink.topic)?.positions;
+    const feeds = [...(this.computation?.feeds.values() ?? [])];
     let lag = 0;
-    for (const { topic } of view.query.sources) {
-      if (member?.inputs.upstream.some((output) => output.topic === topic)) continue;
-      const end = Math.max(this.ends.get(topic) ?? 0, feeds.find((feed) => feed.topic === topic)?.endOffset ?? 0);
-      lag += Math.max(0, end - (positions?.get(topic) ?? 0));
+    visited.add(sink.topic);
+    for (const { topic } of sources.filter((each) => !visited.has(each.topic))) {
+      const writer = this.outputs.get(topic);
+      const ends = writer
+        ? [writer.end]
+        : [
+            this.ends.get(topic),
+            this.services.marks.markOf(topic)?.ends[0],
+            feeds.find((each) => each.topic === topic)?.endOffset,
+          ];
+      lag += Math.max(0, ...ends.map((end = 0) => end - (positions?.get(topic) ?? 0)));
+      if (writer?.current && !visited.has(topic)) lag += this.lagOf(writer.current.query, visited);
     }
-    return { lag, hasCaughtUp: member?.phase === "published", outage: feeds.find(({ outage }) => outage)?.outage };
+    return lag;
   }
 
   async close(): Promise<void> {
@@ -153,11 +163,7 @@ export class GraphOwner {
       this.hasNews = false;
       try {
         const computation = await this.reconcile();
-        if (computation) {
-          await this.takeCut(computation);
-          await this.advance(computation);
-          await computation.commit(this.cut);
-        } else await this.publisher.publish();
+        await (computation ? this.runRound(computation) : this.publisher.publish());
         this.services.onPublished();
         await this.rest();
       } catch (error) {
@@ -222,18 +228,9 @@ export class GraphOwner {
         shared.get(view.query.sink.topic)?.id === view.query.id &&
         topicsOf(view.query).every(isOpen),
     );
-    if (this.hasGathered(startable.length)) await this.start(startable);
+    const waiting = { count: startable.length, expectsMore: this.opening.size > 0 };
+    if (this.gathering.isComplete(waiting, performance.now())) await this.start(startable);
     return this.computation;
-  }
-
-  /** Whether the waiting views should start now, because no more have arrived for a while, or the first has waited long enough. */
-  private hasGathered(count: number): boolean {
-    const nowMs = performance.now();
-    const gathering = (this.gathering ??= { firstMs: nowMs, lastMs: nowMs, count });
-    if (count > gathering.count || this.opening.size > 0) Object.assign(gathering, { lastMs: nowMs, count });
-    const isDue = nowMs >= Math.min(gathering.lastMs + GATHER.quietMs, gathering.firstMs + GATHER.msMax);
-    if (isDue || count === 0) this.gathering = undefined;
-    return isDue && count > 0;
   }
 
   /** Loads the view's topic beside the work of the other views. */
@@ -303,70 +300,58 @@ export class GraphOwner {
     await computation.connect();
   }
 
-  private async takeCut(computation: Computation): Promise<void> {
-    const feeds = [...computation.feeds.values()];
-    const topics = [...new Set(feeds.map(({ topic }) => topic))];
-    const found = await this.cuts
-      .endsOf(topics, await computation.changedTopics())
-      .catch(async ({ message }: Error) => {
-        this.services.settings.log("warn", `the next commit of the views is unknown: ${message}`);
-        await this.sleep(TICK_MS);
-        return new Map<string, number | undefined>();
-      });
-    const before = this.cut;
-    const ends = new Map<string, number>();
-    for (const topic of topics) {
-      const end = (found.has(topic) ? found : before.ends).get(topic);
-      if (end !== undefined) ends.set(topic, end);
-    }
-    if ([...ends].some(([topic, end]) => before.ends.get(topic) !== end))
-      this.cut = { number: before.number + 1, ends };
-    for (const feed of feeds) feed.aimAt(this.cut);
-  }
-
-  /** Applies records until all tables have reached their targets, none arrive, or the time of this round is up. */
-  private async advance(computation: Computation): Promise<void> {
-    const startMs = performance.now();
-    const deadlineMs = startMs + this.patienceMs;
-    while (performance.now() < deadlineMs) {
-      this.hasRecords = false;
-      const hasStepped = await computation.step();
-      if (!hasStepped && !this.isBehind) break;
-      if (!hasStepped)
-        await this.news.until(() => this.hasRecords, Math.min(PATIENCE_MS, deadlineMs - performance.now()));
-      if (!hasStepped && !this.hasRecords) break;
+  private async runRound(computation: Computation): Promise<void> {
+    const round = this.scheduler.round(computation.outline(), performance.now());
+    for (let next = round.next(); !next.done;) {
+      const outcome = await this.perform(next.value, computation);
       if (this.pace.isDue) await this.pace.pause();
+      next = round.next({ ...outcome, nowMs: performance.now() });
     }
-    // While a table was behind, the others have moved on. After it catches up, the next round therefore waits longer. Otherwise a
-    // view that reads a slow and a fast table would never find both at one cut.
-    const behindMs = this.isBehind ? 0 : performance.now() - (this.behindSinceMs ?? Infinity);
-    this.patienceMs = Math.max(PATIENCE_MS, 4 * behindMs);
-    this.behindSinceMs = this.isBehind ? (this.behindSinceMs ?? startMs) : undefined;
-    this.hasNews ||= this.patienceMs > PATIENCE_MS || performance.now() >= deadlineMs;
   }
 
-  private get isBehind(): boolean {
-    return [...(this.computation?.feeds.values() ?? [])].some(({ remaining }) => remaining > 0);
+  private async perform(step: Step<Member>, computation: Computation): Promise<Omit<Outcome, "nowMs">> {
+    switch (step.kind) {
+      case "findEnds":
+        return { isDone: true, ends: await this.findEnds(step.topics, computation) };
+      case "apply":
+        this.hasRecords = false;
+        return { isDone: !(await computation.apply(step.tables)) };
+      case "awaitRecords":
+        await this.news.until(() => this.hasRecords, step.waitMs);
+        return { isDone: this.hasRecords };
+      case "build":
+        return { isDone: computation.build(step.view) };
+      case "stage":
+        return { isDone: await computation.stage(step.view, step.cut, step.untilMs) };
+      case "publish":
+        await computation.publish();
+        return { isDone: true };
+    }
+  }
+
+  private async findEnds(topics: readonly string[], computation: Computation): Promise<Outcome["ends"]> {
+    return this.cuts.endsOf(topics, await computation.changedTopics()).catch(async ({ message }: Error) => {
+      this.services.settings.log("warn", `the next commit of the views is unknown: ${message}`);
+      await this.sleep(TICK_MS);
+      return undefined;
+    });
   }
 
   private async rest(): Promise<void> {
     const { settings } = this.services;
-    const isIdle = !this.isBehind && ((await this.computation?.changedTopics()) ?? []).length === 0;
-    if (isIdle) await this.news.until(() => this.hasNews, this.gathering ? GATHER.quietMs / 4 : TICK_MS);
+    const { hasWork, needsRound } = this.computation ? this.scheduler : { hasWork: false, needsRound: false };
+    const isIdle = !hasWork && !needsRound && ((await this.computation?.changedTopics()) ?? []).length === 0;
+    if (isIdle) await this.news.until(() => this.hasNews, this.gathering.checkMs ?? TICK_MS);
     const intervalMs = settings.runtime?.commitIntervalMs ?? COMMIT_INTERVAL_MS;
-    const waitMs = this.isBehind ? 0 : this.publisher.beganMs + intervalMs - performance.now();
+    const waitMs = hasWork ? 0 : this.publisher.beganMs + intervalMs - performance.now();
     if (waitMs > 2 * FETCH_LEAD_MS)
       await this.sleepWithoutFetching(waitMs - FETCH_LEAD_MS).then(() => this.sleep(FETCH_LEAD_MS));
     else await (waitMs > 0 ? this.sleep(waitMs) : this.pace.pause());
   }
 
-  /** A fetch for each commit of a database would cost more than its changes do. Views with changelogs need each mark at once. */
+  /** A fetch for each commit of a database would cost more than its changes do. */
   private async sleepWithoutFetching(ms: number): Promise<void> {
-    const { store, marks } = this.services;
-    const hasLockstep = [...store.state.queries.values()].some(
-      ({ sink: { view } }) => view?.followsCommits && !view.isShared,
-    );
-    const readers = [...(this.computation?.feeds.values() ?? []), ...(hasLockstep ? [] : [marks])];
+    const readers = [...(this.computation?.feeds.values() ?? []), this.services.marks];
     for (const reader of readers) reader.setPaused(true);
     await this.sleep(ms).finally(() => readers.forEach((reader) => reader.setPaused(false)));
   }

@@ -1,13 +1,12 @@
 // A member is a view that the shared graph is computing. It produces the records that bring the view's topic up to date with
-// its result. Its inputs are feeds, which read topics, and other shared views. A "cut" is the end offsets of the source topics
-// at one database commit, and a view is published only when all its inputs are at the same cut.
+// its result. Its inputs are feeds, which read topics, and other shared views.
 import type { Header, IncomingRecord } from "@moldau/client";
 import { schemaHeaderName } from "@moldau/schema-codecs";
-import type { GraphView } from "@moldau/sql";
+import type { Cut, GraphView, Phase, ScheduledView, TableProgress } from "@moldau/sql";
 import type { ScratchStore } from "@moldau/state-store";
 import type { SharedView } from "./shared-view";
 import type { TopicFeed } from "./topic-feed";
-import type { Cut, StagedRecord, ViewOutput } from "./view-output";
+import type { StagedRecord, ViewOutput } from "./view-output";
 
 /** These headers describe one record, or its writer. */
 const OWN_HEADERS = new Set(["__writer", "__view", schemaHeaderName(true), schemaHeaderName(false)]);
@@ -20,9 +19,16 @@ export interface MemberInputs {
   readonly upstream: readonly ViewOutput[];
 }
 
-export class Member {
-  /** A member is "computed" once its first result has been produced, and "published" once that has been committed. */
-  phase: "new" | "computed" | "published" = "new";
+export class Member implements ScheduledView {
+  phase: Phase = "new";
+  readonly tables: readonly TableProgress[];
+  readonly upstream: readonly ViewOutput[];
+  /** The records of a result that is being staged. */
+  pending: Iterator<readonly StagedRecord[]> | undefined;
+  /** Whether the pending result no longer depends on the tables, so that they can change before the rest is staged. */
+  isDetached = false;
+  /** The positions at which the pending result is computed. */
+  pendingPositions: ReadonlyMap<string, number> = new Map();
   /** The headers of the view's latest input record, which carry a trace to its results. */
   headers: readonly Header[] = [];
 
@@ -32,7 +38,13 @@ export class Member {
     readonly output: ViewOutput,
     readonly inputs: MemberInputs,
   ) {
+    this.tables = inputs.feeds.map(({ progress }) => progress);
+    this.upstream = inputs.upstream;
     for (const { count } of inputs.feeds) view.processed += count;
+  }
+
+  get publishedCut(): Cut | undefined {
+    return this.output.cut;
   }
 
   onRecords(records: readonly Pick<IncomingRecord, "headers">[], count = records.length): void {
@@ -47,20 +59,8 @@ export class Member {
     this.headers = headers.filter(({ name }) => !OWN_HEADERS.has(name));
   }
 
-  /** The newest cut that all inputs of the view have reached. */
-  reachedCut(current: Cut): Cut | undefined {
-    const { feeds, upstream } = this.inputs;
-    const candidates = upstream.length > 0 ? [upstream[0]!.latestCut] : [current, ...feeds.map(({ target }) => target)];
-    const isReached = (cut: Cut | undefined): cut is Cut =>
-      cut !== undefined &&
-      cut.number >= (this.output.cut?.number ?? 0) &&
-      upstream.every(({ latestCut }) => latestCut === cut) &&
-      feeds.every((feed) => feed.isAt(cut, this.phase === "new"));
-    return candidates.filter(isReached).sort((a, b) => b.number - a.number)[0];
-  }
-
   /** The view's position in each source topic. For an upstream view, it includes the transaction marker after the last record. */
-  positions(): Map<string, number> {
+  private positions(): Map<string, number> {
     const { feeds, upstream } = this.inputs;
     return new Map([
       ...feeds.map(({ topic, position }) => [topic, position] as const),
@@ -68,21 +68,34 @@ export class Member {
     ]);
   }
 
+  /** Begins the next result. `scratch` provides the space for the keys of the first one. */
+  begin(nowMs: number, scratch: () => ScratchStore): void {
+    this.pending = this.differences(nowMs, scratch);
+    this.pendingPositions = this.positions();
+    this.isDetached = false;
+  }
+
+  /** Frees the pending result, whether or not all of it has been taken. */
+  end(): void {
+    this.pending?.return?.();
+    this.pending = this.output.held = undefined;
+  }
+
   /**
    * The records that turn the published rows into the current result. Its first result has all rows, so the published keys that it
-   * lacks are deleted. `scratch` provides the space for the keys. @throws the error that has stopped the view
+   * lacks are deleted. @throws the error that has stopped the view
    */
-  *differences(nowMs: number, scratch: () => ScratchStore): Iterable<readonly StagedRecord[]> {
+  private *differences(nowMs: number, scratch: () => ScratchStore): Generator<readonly StagedRecord[]> {
     const { output, inputs } = this;
     const { rows } = output;
     const { keys, values } = output.current!.codec;
     const timestampMs = Math.max(0, ...[...inputs.feeds, ...inputs.upstream].map((each) => each.timestampMs)) || nowMs;
     output.timestampMs = timestampMs;
-    let unmatchedPublished = this.phase === "new" ? rows.count : 0;
+    let unmatchedPublished = this.phase === "published" ? 0 : rows.count;
     const resultKeys = unmatchedPublished > 0 ? scratch() : undefined;
-    for (const feed of inputs.feeds) feed.isUsed = true;
     try {
       for (const changes of this.computed.commit(nowMs)) {
+        this.isDetached ||= changes.length > 0;
         const records: StagedRecord[] = [];
         for (const change of changes) {
           const [key, value] = [keys.encode(change.key), change.value && values.encode(change.value)];
@@ -93,8 +106,8 @@ export class Member {
         }
         yield records;
       }
+      this.isDetached = true;
       if (resultKeys && unmatchedPublished > 0) yield* this.deletions(resultKeys, timestampMs);
-      if (this.phase === "new") this.phase = "computed";
     } finally {
       resultKeys?.close();
     }

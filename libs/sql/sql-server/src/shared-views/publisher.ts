@@ -12,10 +12,11 @@ import {
   type RecordPlace,
   type TransactionalProducer,
 } from "@moldau/client";
+import { type Standing, standingsOf } from "@moldau/sql";
 import type { NodeSettings } from "../options";
 import type { Pace } from "./pace";
 import { payloadOf } from "./published-rows";
-import { metadataOf, type Standing, type ViewOutput } from "./view-output";
+import { metadataOf, type ViewOutput } from "./view-output";
 
 const PENDING_BYTES_MAX = 8 << 20;
 /** Longer than the election of a new partition leader usually takes. */
@@ -147,7 +148,8 @@ export class Publisher {
     const offsetCommits = [...standings].filter(([output, standing]) => {
       const { positions } = output.stage ?? output;
       const hasMoved = () => [...positions].some(([topic, offset]) => output.stored.positions.get(topic) !== offset);
-      if (positions.size === 0) return false;
+      // A standing in the group of a replacing query would declare the former rows its own.
+      if (positions.size === 0 || (output.hasFormerRows && !output.stage)) return false;
       return standing !== output.stored.standing || (withOffsets && hasMoved());
     });
     if (offsetCommits.length > 0 || deliveries.some(({ output }) => output.stage!.records.length > 0)) {
@@ -171,14 +173,7 @@ export class Publisher {
   }
 
   private nextStandings(): Map<ViewOutput, Standing> {
-    const outputs = [...this.services.outputs.values()].filter((each) => each.stage ?? (each.current && each.standing));
-    const newest = outputs.reduce((number, each) => Math.max(number, (each.stage ?? each).cut?.number ?? 0), 0);
-    const standingOf = (output: ViewOutput): Standing => {
-      const { cut } = output.stage ?? output;
-      if (cut !== undefined) return cut.number === newest ? "current" : "behind";
-      return output.stage || !output.isWhole ? "partial" : "behind";
-    };
-    return new Map(outputs.map((output) => [output, standingOf(output)]));
+    return standingsOf([...this.services.outputs.values()].filter(({ current }) => current));
   }
 
   private async send(delivery: Delivery, all: readonly Delivery[]): Promise<void> {

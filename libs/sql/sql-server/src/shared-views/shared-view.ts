@@ -1,7 +1,7 @@
 // The shared graph is one graph of operators in which the leader computes the views of captured tables together. Every server
 // has a `SharedView` for each of those views, which stands in for a running topology. Only on the leader, which owns the graph,
 // does it report any progress.
-import type { GraphViewOptions, ViewPlan } from "@moldau/sql";
+import type { GraphViewOptions, ViewFault, ViewPlan } from "@moldau/sql";
 import type { TopologyOptions } from "@moldau/streams";
 import type { StoredQuery } from "../commands/service-state";
 import type { Execution, ExecutionStatus } from "../persistent/execution";
@@ -11,11 +11,14 @@ const RATE_WINDOW_MS = 10_000;
 export interface SharedViewOptions extends GraphViewOptions, Pick<TopologyOptions, "traceRecord"> {
   /** Called for each computation of the view, with the offsets before which it has reported invalid records. @throws SqlError */
   plan(reported: ReadonlyMap<string, number>): ViewPlan;
+  /** Called with the faults of each result before it is published, and again afterwards. */
+  onFaults(faults: readonly ViewFault[], isPublished: boolean): void;
   /** The view has stopped, and has been removed. */
   onError(error: Error): void;
 }
 
 export interface ViewProgress {
+  /** The records of the captured tables that the published result does not reflect. */
   readonly lag: number;
   /** Whether this owner has published the view's result. */
   readonly hasCaughtUp: boolean;

@@ -8,6 +8,7 @@ import type { StoredQuery } from "../commands/service-state";
 import { GraphOwner, type OwnerServices } from "./graph-owner";
 import { Superseded } from "./publisher";
 import { SharedView, type SharedViewOptions, type ViewHost } from "./shared-view";
+import { ViewLineage } from "./view-lineage";
 import type { ViewOutput } from "./view-output";
 import { tableOf } from "./view-table";
 
@@ -31,7 +32,11 @@ export class SharedViews {
       this.owner?.progressOf(view) ?? (this.mayOwn ? { lag: 0, hasCaughtUp: false, outage: undefined } : undefined),
   };
 
-  constructor(private readonly services: Services) {}
+  private readonly lineage: ViewLineage;
+
+  constructor(private readonly services: Services) {
+    this.lineage = new ViewLineage(services.store.state, services.marks);
+  }
 
   add(query: StoredQuery, options: SharedViewOptions): SharedView {
     const view = new SharedView(query, options, this.host);
@@ -51,7 +56,7 @@ export class SharedViews {
   /** Call it after each command and each election. */
   reconcile(): void {
     this.checkOwnership();
-    this.owner?.wake();
+    this.owner?.onChanged();
   }
 
   /** Whether this server has computed and published the view. */
@@ -70,8 +75,15 @@ export class SharedViews {
 
   /** Whether the views have all published the same commit. */
   areAligned(queries: readonly StoredQuery[]): boolean {
-    const cuts = queries.map((query) => this.outputOf(query)?.cut);
-    return cuts.every((cut) => cut !== undefined && cut === cuts[0]);
+    return this.lineage.areAligned(queries.map((query) => ({ query, cut: this.outputOf(query)?.cut })));
+  }
+
+  /** For how long the view's database has had a commit that changes its tables, and that it has not published. 0 on other servers, and without a result. */
+  lagMsOf(query: StoredQuery): number {
+    const { owner } = this;
+    const cut = this.outputOf(query)?.cut;
+    if (!owner || !cut || !this.lineage.isBehind(query, cut)) return 0;
+    return performance.now() - Math.max(cut.newestAtMs, owner.startMs);
   }
 
   /** Resolves as soon as the views have all published the same commit, or after `waitMs`. */
@@ -133,7 +145,7 @@ export class SharedViews {
     const fail = (view: SharedView, error: Error): void => {
       if (!views.delete(view)) return;
       view.options.onError(error);
-      this.owner?.wake();
+      this.owner?.onChanged();
     };
     const onPublished = (): void => {
       this.published.notify();

@@ -1,13 +1,9 @@
-// Applies the records of a topic to a table of the shared graph, up to one cut after another. A "cut" is the end offsets of the
-// source topics at one database commit. Compaction can remove a record before a cut in favor of one after it. A table that was
-// read from the start is therefore consistent only when it has also passed its "floor": the end that its topic had when the
-// reading began or ended. The floor also keeps a new leader from publishing an earlier commit than its predecessor did.
+// Applies the records of a topic to a table of the shared graph, as far as its `TableProgress` allows.
 import type { IncomingRecord, PartitionReader } from "@moldau/client";
 import { isOutage } from "@moldau/extensions";
-import type { GraphTable, TableEvent } from "@moldau/sql";
+import { type GraphTable, type TableEvent, TableProgress } from "@moldau/sql";
 import type { Pace } from "./pace";
 import { OUTAGE_MS_MAX } from "./publisher";
-import type { Cut } from "./view-output";
 
 const RECORDS_IN_STEP = 512;
 const RETRY_MS = 1_000;
@@ -104,18 +100,14 @@ class Reading {
 
 export class TopicFeed {
   readonly topic: string;
-  /** The cut up to which the feed applies records. */
-  target: Cut | undefined;
+  readonly progress: TableProgress;
   /** The number of records that the feed has applied. */
   count = 0;
   timestampMs = 0;
-  /** Whether a view has been computed from the table. */
-  isUsed = false;
   private live: Reading;
   /** Reads the columns that a later view has added. */
   private filling: Reading | undefined;
   private fieldCount: number;
-  private floor: number;
 
   /** `end` is the last stable offset of the topic. */
   constructor(
@@ -124,7 +116,7 @@ export class TopicFeed {
     private readonly services: FeedServices,
   ) {
     this.topic = table.source.topic;
-    this.floor = described.end;
+    this.progress = new TableProgress(this.topic, described.end, this);
     this.fieldCount = table.fields.length;
     this.live = this.read();
   }
@@ -133,53 +125,44 @@ export class TopicFeed {
     return this.live.position;
   }
 
+  get appliedEnd(): number {
+    return this.live.end;
+  }
+
+  get isComplete(): boolean {
+    return this.table.isComplete;
+  }
+
+  get isSilent(): boolean {
+    return this.services.isSilent();
+  }
+
   get endOffset(): number {
-    return Math.max(this.live.reader.endOffset, this.floor);
+    return Math.max(this.live.reader.endOffset, this.progress.floor);
   }
 
   get outage(): Error | undefined {
     return (this.live.outage ?? this.filling?.outage)?.error;
   }
 
-  /** The number of offsets that remain before the target. */
-  get remaining(): number {
-    return Math.max(0, this.limit - this.position);
-  }
-
   /** Whether a later cut would let the feed proceed. */
   get needsCut(): boolean {
-    return this.live.hasRecordBefore(Infinity) || this.position < this.floor;
+    return this.live.hasRecordBefore(Infinity) || this.position < this.progress.floor || !this.progress.target;
   }
 
   /** Reads the topic again if views that were just added need further columns. */
   onFields(): void {
     if (this.fieldCount === this.table.fields.length) return;
     this.fieldCount = this.table.fields.length;
-    (this.isUsed ? this.filling : this.live)?.close();
-    if (this.isUsed) this.filling = this.read();
+    (this.table.isRead ? this.filling : this.live)?.close();
+    if (this.table.isRead) this.filling = this.read();
     else [this.live, this.count] = [this.read(), 0];
-  }
-
-  /** A feed keeps its target until it has reached it, unless the end of the topic has moved back. */
-  aimAt(cut: Cut): void {
-    const end = cut.ends.get(this.topic);
-    if (end !== undefined && (this.remaining === 0 || end < this.limit)) this.target = cut;
-  }
-
-  /**
-   * Whether the table is at the cut. `isFirst` is set for a view that has yet to be computed, which also needs the floor to be
-   * passed.
-   */
-  isAt({ ends }: Cut, isFirst: boolean): boolean {
-    const end = ends.get(this.topic);
-    if (end === undefined || this.live.end > end || this.position < end) return false;
-    if (!isFirst) return true;
-    return this.table.isComplete && (this.position >= this.floor || this.services.isSilent());
   }
 
   /** Applies some records. Returns whether there were any. @throws if the topic cannot be read */
   async step(): Promise<boolean> {
-    const { live, table, limit } = this;
+    const { live, table, progress } = this;
+    const { limit } = progress;
     const canStep = live.canStep(limit);
     if (canStep) {
       const records = await live.step(limit, (event) => table.apply(event));
@@ -189,7 +172,7 @@ export class TopicFeed {
       // The call takes the next records from the reader, which moves the position past transaction markers.
       live.hasRecordBefore(limit);
     }
-    if (!table.isComplete && !this.filling && this.target && this.remaining === 0) this.complete(live);
+    if (!table.isComplete && !this.filling && progress.target && progress.remaining === 0) this.complete(live);
     return canStep;
   }
 
@@ -217,12 +200,8 @@ export class TopicFeed {
     this.filling?.close();
   }
 
-  private get limit(): number {
-    return this.target?.ends.get(this.topic) ?? 0;
-  }
-
   private complete({ reader }: Reading): void {
-    this.floor = Math.max(this.floor, reader.endOffset);
+    this.progress.onRead(reader.endOffset);
     this.table.complete();
   }
 

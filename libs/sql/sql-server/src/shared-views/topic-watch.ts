@@ -1,6 +1,6 @@
 // Checks the topics of shared views. These views have no changelogs, and are computed again from their sources after a restart,
 // so each topic must be compacted, have one partition, and keep its id. An `OutdatedView` error makes the leader give the view
-// a new query. Its second argument tells whether that query can still follow database commits.
+// a new query, with changelogs.
 import type { Admin } from "@moldau/client";
 import { type Catalog, quoteName } from "@moldau/sql";
 import type { StoredQuery } from "../commands/service-state";
@@ -41,7 +41,7 @@ export function objectionTo(
   for (const topic of topicsOf(query)) {
     const shape = shapes.get(topic);
     if (shape === undefined) return new Error(`Topic ${topic} does not exist. Create it, or drop the view.`);
-    if (shape.partitions > 1) return new OutdatedView(`topic ${topic} has gained partitions`, false);
+    if (shape.partitions > 1) return new OutdatedView(`topic ${topic} has gained partitions`);
     if (shape.topicId !== (knownIds.get(topic) ?? shape.topicId))
       return new Error(`Topic ${topic} was deleted and created again, so the view is computed again.`);
   }
@@ -52,15 +52,14 @@ export function objectionTo(
 export async function requireCompaction(admin: Admin, query: StoredQuery): Promise<void> {
   const policies = await admin.topicConfigValues(topicsOf(query), "cleanup.policy");
   for (const [topic, policy] of policies)
-    if (policy !== "compact") throw new OutdatedView(`topic ${topic} is no longer only compacted`, true);
+    if (policy !== "compact") throw new OutdatedView(`topic ${topic} is no longer only compacted`);
 }
 
 /** The graph does not know the commits of a view with changelogs. @throws OutdatedView */
 export function requireSharedSources({ sources }: StoredQuery, catalog: Catalog): void {
   for (const { name } of sources) {
     const view = catalog.sources.get(name)?.view;
-    if (view?.followsCommits && !view.isShared)
-      throw new OutdatedView(`${quoteName(name)} has left the shared graph`, true);
+    if (view && !view.isShared) throw new OutdatedView(`${quoteName(name)} has left the shared graph`);
   }
 }
 

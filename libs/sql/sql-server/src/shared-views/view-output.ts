@@ -3,30 +3,16 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { hasCode, KafkaError, timerMs } from "@moldau/base";
 import type { Admin, Header, IncomingRecord } from "@moldau/client";
+import { type Cut, INHERITED_CUT, type Standing, STANDINGS } from "@moldau/sql";
 import type { RegistryPort } from "@moldau/sql-engine";
 import type { StoredQuery } from "../commands/service-state";
 import type { Pace } from "./pace";
 import { binaryOf, type PublishedRows, type ViewRecord } from "./published-rows";
 import { ViewCodec } from "./view-codec";
 
-/** A cut is the end offsets of the source topics at one commit of their databases. It has no offset for a stale topic. */
-export interface Cut {
-  readonly number: number;
-  readonly ends: ReadonlyMap<string, number>;
-}
-
-/**
- * What a view's topic has: the newest commit that any view has, an earlier one, or a part of a change that takes several transactions.
- * It is stored as the metadata of the query's offsets, in the transaction that changes it, so that the next owner knows it.
- */
-export type Standing = (typeof STANDINGS)[number];
-
-const STANDINGS = ["current", "behind", "partial"] as const;
-
+/** The standing is stored as the metadata of the query's offsets. */
 export const metadataOf = (standing: Standing): string => `moldau-view-${standing}`;
 
-/** The commit of the views that were current under the previous owner. */
-const INHERITED: Cut = { number: 0, ends: new Map() };
 const READ = { bytesMax: 1 << 20, isolation: "read_committed" } as const;
 const OPEN_TRANSACTION_POLL_MS = 100;
 
@@ -66,12 +52,14 @@ export class ViewOutput {
   standing: Standing | undefined;
   /** Undefined if it is unknown, or if the rows are not those of a commit. */
   cut: Cut | undefined;
-  /** Whether the rows are still those of the query that the current one has replaced, and so lack its new columns. */
+  /** Whether the rows are still those of the query that the current one has replaced. */
   hasFormerRows = false;
   positions: ReadonlyMap<string, number> = new Map();
   /** The standing and the positions that are committed in the query's consumer group. */
   stored: Pick<ViewOutput, "standing" | "positions"> = { standing: undefined, positions: new Map() };
   stage: Stage | undefined;
+  /** The beginning of a first result that takes several rounds. It is not published until it is complete or too large. */
+  held: Stage | undefined;
   /** The latest timestamp of the view's input. */
   timestampMs = 0;
 
@@ -83,14 +71,15 @@ export class ViewOutput {
     this.topic = firstQuery.sink.topic;
   }
 
+  /** Whether the rows are the result of the current query at a commit. */
   get isWhole(): boolean {
-    return this.standing === "current" || this.standing === "behind";
+    return (this.standing === "current" || this.standing === "behind") && !this.hasFormerRows;
   }
 
   /** The commit that the view's dependents have been given, if this owner has computed it. */
   get latestCut(): Cut | undefined {
     const { cut } = this.stage ?? this;
-    return cut === INHERITED ? undefined : cut;
+    return cut === INHERITED_CUT || this.held ? undefined : cut;
   }
 
   /** Loads the rows, or passes them on to a query that has replaced the view's query. The former writer must have stopped. */
@@ -143,7 +132,7 @@ export class ViewOutput {
     }
   }
 
-  private async load({ applicationId }: StoredQuery, codec: ViewCodec): Promise<void> {
+  private async load({ applicationId, sink, hasMoved }: StoredQuery, codec: ViewCodec): Promise<void> {
     const { admin, pace } = this.services;
     const { rows } = this;
     this.topicId = (await admin.describeTopics([this.topic]))[0]!.topicId;
@@ -166,6 +155,7 @@ export class ViewOutput {
     this.stored = { standing, positions: this.positions };
     // The rows are otherwise those of a query with changelogs, or of the query that this one has replaced.
     this.standing = standing ?? (this.end > 0 ? "behind" : undefined);
-    this.cut = standing === "current" ? INHERITED : undefined;
+    this.hasFormerRows = standing === undefined && sink.view!.generation !== undefined && !hasMoved;
+    this.cut = standing === "current" ? INHERITED_CUT : undefined;
   }
 }

@@ -38,16 +38,16 @@ export function tableOf(applicationId: string, locate: () => ViewPlace): Running
     applicationId,
     materialization,
     wholeSnapshot: () => (loaded().isWhole ? snapshotOf(loaded()) : undefined),
+    committedEnd() {
+      const { output } = locate();
+      return output?.isWhole ? output.end : undefined;
+    },
     topology: {
       queryMetadataForStore: () => [place()],
       queryMetadataForKey: place,
       snapshot: () => snapshotOf(loaded()),
       store() {
         throw new TypeError("A shared view is read through snapshots.");
-      },
-      committedEnd() {
-        const { output } = locate();
-        return output?.isWhole && !output.hasFormerRows ? output.end : undefined;
       },
     },
   };

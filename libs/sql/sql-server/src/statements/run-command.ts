@@ -34,10 +34,14 @@ export async function runCommand(statement: Statement, context: StatementContext
   const { node, caller, text } = context;
   const { store } = node;
   const commandId = commandIdOf(statement);
+  let inheritsPause = false;
   const { command, message, queryId, sequence } = await store.change(async (append) => {
     await authorizeChange(statement, context);
     const session = { ...sessionOf(node, caller, context.properties), warn: context.warn };
-    const authorize = (topics: ReturnType<typeof topicsOf>) => authorizeTopics(topics, context);
+    const authorize = async (topics: ReturnType<typeof topicsOf>): Promise<void> => {
+      await authorizeTopics(topics, context);
+      if (statement.kind === "createView") await requireAllRows(topics.reads, node);
+    };
     checkCapacity(node, statement);
     if (statement.kind === "createView") requireExactlyOnce(node.settings);
     const command = await prepare(statement, session, { text, authorize });
@@ -45,8 +49,13 @@ export async function runCommand(statement: Statement, context: StatementContext
     const result = { command, message, queryId: started?.id ?? null };
     if (command.kind === "none") return { ...result, sequence: undefined };
     const launch = started && (await prepareLaunch(started, command, session.properties?.[OFFSET_RESET], context));
+    const former =
+      started?.sink.view && store.state.queries.values().find(({ sink }) => sink.name === started.sink.name);
+    inheritsPause = former?.pauseReason !== undefined;
     return { ...result, sequence: await append({ commandId, principal: caller.principal, ...launch, command }) };
   });
+  if (inheritsPause) await resumeReplacement(queryId!, context);
+  if (command.kind === "createSource" && command.replaces !== undefined) node.admission.startMove();
   if (sequence === undefined && statement.kind.startsWith("create")) return { "@type": "warning_entity", message };
   if (sequence !== undefined) context.audit([commandId, queryId ?? undefined]);
   if (sequence !== undefined && topicsOf(command).deletes.length > 0) {
@@ -60,6 +69,15 @@ export async function runCommand(statement: Statement, context: StatementContext
     commandStatus: { status: "SUCCESS", message, queryId },
     commandSequenceNumber: sequence ?? store.state.sequence,
   };
+}
+
+/** The server has paused the former query of a view. The new one has none of its state, and may have another cost. */
+async function resumeReplacement(queryId: string, { node: { store }, caller, text }: StatementContext): Promise<void> {
+  const command = commandOf({ kind: "controlQuery", action: "RESUME", queryId }, text);
+  await store.change(async (append) => {
+    if (store.state.queries.has(queryId))
+      await append({ commandId: `resume/${queryId}/execute`, principal: caller.principal, command });
+  });
 }
 
 /** On the leader: replaces the query of a view with one that reads its sources from the beginning, with the same owner and permissions. */
@@ -135,6 +153,13 @@ export async function authorizeChange(
   }
 }
 
+/** @throws SqlError if a view of these topics would lack rows that the same query has in the database */
+async function requireAllRows(topics: readonly string[], { captures }: SqlNode): Promise<void> {
+  await captures.marks.search(topics);
+  const omission = captures.omissionOf(topics);
+  if (omission !== undefined) throw new SqlError(`The view would lack rows, because ${omission}`);
+}
+
 function checkCapacity({ store, settings }: SqlNode, statement: Statement): void {
   const { queries, catalog } = store.state;
   if (queries.size < settings.persistentQueriesMax) return;
@@ -180,8 +205,7 @@ async function launchOf(
   const shortened = await captures.findShortened(query.sources);
   const shortenedInputs = shortened.length > 0 ? shortened : undefined;
   const { view } = query.sink;
-  const isNewViewWithoutCommits = view && !view.followsCommits && !view.generation;
-  const recordsFirstBuild = isNewViewWithoutCommits || undefined;
+  const recordsFirstBuild = (view && !view.isShared) || undefined;
   const topicIds = await topicIdsOf(store.admin, query);
   return { applicationId, startedInputs, topicIds, createdMs, shortenedInputs, recordsFirstBuild };
 }

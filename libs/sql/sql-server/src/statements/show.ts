@@ -53,7 +53,7 @@ async function showViews(context: StatementContext): Promise<Entity> {
   // A view shows whole database transactions only if it follows commits, and all its tables have the commit marks of a capture.
   const isExact = ({ name, topic, view }: Source): boolean =>
     view
-      ? catalog.sources.get(name)?.view?.followsCommits === true &&
+      ? catalog.sources.get(name)?.view?.isShared === true &&
         (materializerOf(catalog, name)?.sources.every(isExact) ?? false)
       : captures.marks.markOf(topic) !== undefined;
   const visible = (await visibleSources("TABLE", context)).filter(({ view }) => view);

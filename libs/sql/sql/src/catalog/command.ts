@@ -31,8 +31,8 @@ export type CatalogChange =
       readonly queryId?: string | undefined;
       readonly replaces?: string | undefined;
     }
-  /** Computes a view again with its stored definition. */
-  | { readonly kind: "rebuildView"; readonly queryId: string; readonly followsCommits: boolean }
+  /** Computes a view again with its stored definition, outside the shared graph. */
+  | { readonly kind: "rebuildView"; readonly queryId: string; readonly followsCommits?: boolean }
   /** Moves views to the shared graph. Their queries keep their ids and their groups. */
   | { readonly kind: "shareViews"; readonly queryIds: readonly string[] }
   | ({

@@ -19,6 +19,7 @@ import { nounOf } from "./command";
 import { checkFormat, hasWrappingChoice, keyFormatFor, type Properties, valueFormatFor } from "./formats";
 import { type Column, columnsOf, isSystemColumn, type Source, type TimestampColumn } from "./source";
 import type { WithClause } from "./with-clause";
+import { isWider } from "./wider-types";
 
 const HEADERS_TYPE = Types.array(
   Types.struct([
@@ -147,10 +148,15 @@ export function checkReplacement(old: Source, next: Source, at: Span): void {
     delimiter,
     nullable,
   ];
+  // A captured table follows a wider key of its database.
+  const withOldKeyType = (column: Column): Column => {
+    const type = old.changeFormat && old.columns.find(({ name }) => name === column.name)?.type;
+    return type && isWider(column.type, type) ? { ...column, type } : column;
+  };
   const aspects: Record<string, (source: Source) => unknown> = {
     "whether it is a stream or a table": ({ kind }) => kind,
     "its topic": ({ topic }) => topic,
-    "its key columns": (source) => describeColumns(columnsOf(source, "key")),
+    "its key columns": (source) => describeColumns(columnsOf(source, "key").map(withOldKeyType)),
     "its key format": ({ keyFormat }) => encodingOf(keyFormat),
     "its value format": ({ valueFormat }) => encodingOf(valueFormat),
     "its CHANGE_FORMAT": ({ changeFormat }) => changeFormat?.name,

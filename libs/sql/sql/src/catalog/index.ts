@@ -8,3 +8,4 @@ export * from "./restored-queries";
 export * from "./semantics";
 export * from "./source";
 export * from "./with-clause";
+export { isWider } from "./wider-types";

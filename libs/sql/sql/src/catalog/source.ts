@@ -53,7 +53,7 @@ export interface Source {
     | {
         /** A topic that the view has created is deleted with it. */
         readonly ownsTopic: boolean;
-        /** The view runs as one task, which withholds its results until it has reached a commit of the database. */
+        /** Set with `isShared`. A view that an earlier release has stored with only this flag runs as a single task, with changelogs. */
         readonly followsCommits?: boolean | undefined;
         /** The view follows commits in the service's shared graph, which has no changelogs and computes it again after a restart. */
         readonly isShared?: true | undefined;

@@ -44,11 +44,6 @@ export interface Materialization {
   readonly isFinal?: boolean;
   /** How long a window stays in the store. */
   readonly retentionMs?: number | undefined;
-  /**
-   * Set for a view that follows commits. It names an entry of another store, which exists while `store` has the whole result of a
-   * commit.
-   */
-  readonly wholeMark?: { readonly store: string; readonly key: string } | undefined;
   /** The source row of the table for an entry of the store, or null if WHERE or HAVING excludes it. */
   rowOf(key: Row, stored: unknown, timestampMs: number, window?: Window): Row | null;
 }

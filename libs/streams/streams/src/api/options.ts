@@ -92,11 +92,6 @@ export interface TopologyOptions {
    * when the clock has passed that window too. With Infinity, every timestamp closes windows at once. Default: 300,000.
    */
   futureMsMax?: number | undefined;
-  /**
-   * In a `StreamsRuntime` with `cuts`: the topology reads its input only up to the latest cut, and runs on the same instance as the others
-   * with this option. It needs one output topic, no repartitions, and topics with one partition. Default: false.
-   */
-  inLockstep?: boolean | undefined;
   /** Records that are too late for a window, a join or a versioned table are written to this topic, with the headers of dead letters. They then open no incident. */
   lateRecordTopic?: string | undefined;
   /** Called for each record that is too late for a window, a join or a versioned table. It then opens no incident. */
@@ -117,20 +112,7 @@ export interface KafkaStreamsOptions extends SharedOptions, TopologyOptions {
   applicationId: string;
 }
 
-/** Finds cuts. A cut is one end offset for each topic, at which the topics are consistent, such as after a database commit. */
-export interface CutSource {
-  /** Whether a topology in lockstep writes the topic. Its readers then wait for that topology. */
-  isDerived(topic: string): boolean;
-  /**
-   * The exclusive ends of the latest cut. `changed` are the topics with further records; a topic that the result omits keeps its end.
-   * The readers of a topic whose end is undefined skip this cut.
-   */
-  endsOf(topics: readonly string[], changed: readonly string[]): Promise<ReadonlyMap<string, number | undefined>>;
-}
-
 export interface StreamsRuntimeOptions extends SharedOptions {
-  /** The source of cuts for the topologies with `inLockstep`. */
-  cuts?: CutSource | undefined;
   /** The group in which the instances share their tasks, and the prefix of transactional ids. */
   groupId: string;
   /**

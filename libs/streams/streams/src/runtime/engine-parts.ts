@@ -11,7 +11,6 @@ import type { TaskContext } from "../tasks/task-context";
 import { Links } from "../time/links";
 import { SharedSamples } from "../time/shared-samples";
 import { emitWarning, type HostedTopology } from "./hosted-topology";
-import { Lockstep } from "./lockstep";
 import type { PrepareServices } from "./prepare-tasks";
 import { Processor } from "./processor";
 import { Alarm } from "./scheduling";
@@ -48,8 +47,6 @@ export interface EngineParts extends Given {
   readonly sources: SharedReader;
   readonly changelogs: SharedReader;
   readonly fence: ResultFence;
-  /** Undefined without `cuts`. */
-  readonly lockstep: Lockstep | undefined;
   readonly processor: Processor;
 }
 
@@ -91,15 +88,6 @@ export function createEngineParts(given: Given): EngineParts {
   const sources = new SharedReader(() => createReaders(groupId));
   const changelogs = new SharedReader(createReaders);
   const fence = new ResultFence({ groupId, admin, output, signal, topologies });
-  const lockstep =
-    settings.cuts &&
-    new Lockstep({
-      source: settings.cuts,
-      gapMs: settings.commitIntervalMs / 2,
-      signal,
-      wake,
-      warn: (message) => warn("RETRY", message),
-    });
-  const ofProcessor = { ...given, warn, alarm, timeouts, output, sources, changelogs, lockstep };
+  const ofProcessor = { ...given, warn, alarm, timeouts, output, sources, changelogs };
   return { ...ofProcessor, createReaders, samples, links, membership, fence, processor: new Processor(ofProcessor) };
 }

@@ -24,7 +24,6 @@ import { createEngineParts, type EngineParts } from "./engine-parts";
 import type { HostedTopology } from "./hosted-topology";
 import { findTasksToRecommit, repeat } from "./housekeeping";
 import { type LifeAction, LifeCycle, type LifeEvent } from "./life-cycle";
-import type { Lockstep } from "./lockstep";
 import { periodicJobsOf } from "./periodic-work";
 import { Preparations } from "./preparations";
 import { Rebalances } from "./rebalances";
@@ -44,8 +43,6 @@ export class Engine {
   readonly topologies = new Map<string, HostedTopology>();
   /** Resolves when everything is released, with the error that has stopped the engine, if any. */
   readonly ended: Promise<Error | undefined>;
-  /** Advances some topologies together between consistent end offsets of their inputs. Undefined without the option `cuts`. */
-  readonly lockstep: Lockstep | undefined;
   private readonly parts: EngineParts;
   private readonly life: LifeCycle<HostedTopology>;
   private readonly preparations: Preparations;
@@ -84,7 +81,6 @@ export class Engine {
       member: () => this.member,
       onFailed: (topology, error) => void this.remove(topology, error),
     });
-    this.lockstep = this.parts.lockstep;
     this.life = new LifeCycle(settings.mode);
     this.preparations = new Preparations(this.parts, (topology) => this.dispatch(topology, "prepared"));
     this.rebalances = new Rebalances(this.parts, {

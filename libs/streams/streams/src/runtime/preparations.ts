@@ -43,7 +43,7 @@ export class Preparations {
 
   private servicesFor(topology: HostedTopology): PrepareServices {
     const { settings, admin, signal, output, sources, changelogs, createReaders } = this.parts;
-    const { links, samples, lockstep, fence, alarm } = this.parts;
+    const { links, samples, fence, alarm } = this.parts;
     const inputs = new Set(settings.chainsTime ? topology.plan.subtopologies.flatMap((each) => each.sourceTopics) : []);
     const upstream = [...this.latest].filter(([{ plan }]) =>
       plan.subtopologies.some(({ sinkTopics }) => sinkTopics.some((topic) => inputs.has(topic))),
@@ -58,7 +58,6 @@ export class Preparations {
       createReaders,
       links,
       samples,
-      lockstep: topology.options.inLockstep ? lockstep : undefined,
       fencePredecessors: () => fence.before(topology),
       wake: () => alarm.wake(),
       upstreamPrepared: Promise.all(upstream.map(([, prepared]) => prepared)),

@@ -2,7 +2,6 @@
 import { isOutage } from "@moldau/extensions";
 import type { Admin, PartitionReaders } from "@moldau/client";
 import type { TopologyPlan } from "@moldau/topology";
-import { StreamsRuntimeError } from "../errors";
 import { OffsetLookup } from "../reading/offset-lookup";
 import { withRecords } from "../reading/with-records";
 import type { RuntimeSettings } from "../settings";
@@ -23,7 +22,7 @@ import type { HostedTopology } from "./hosted-topology";
 
 export interface PrepareServices extends Pick<
   TaskContext,
-  "output" | "sources" | "changelogs" | "lockstep" | "wake" | "fencePredecessors"
+  "output" | "sources" | "changelogs" | "wake" | "fencePredecessors"
 > {
   readonly settings: RuntimeSettings;
   readonly admin: Admin;
@@ -46,7 +45,6 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   const resolveOutput = (topic: string): Promise<number> => shared.output.partitionCount(topic);
   const clusterId = encodeURIComponent((await admin.describeCluster()).clusterId);
   const topics = await prepareTopics(plan, options, { admin, warn, resolveOutput, clusterId });
-  if (options.inLockstep) checkSingleTask(topology, partitionCountsOf(topics), shared.lockstep);
   const offsets = new OffsetLookup(admin, plan.applicationId);
   const context = { plan, options, topics, directory, offsets, warn, clusterId };
 
@@ -99,19 +97,6 @@ export async function prepareTasks(topology: HostedTopology, services: PrepareSe
   });
   await tasks.refreshOffsetSums();
   return tasks;
-}
-
-/** Lockstep advances topologies together between consistent input offsets, which works only for a topology with a single task. */
-function checkSingleTask(
-  { plan }: HostedTopology,
-  counts: ReadonlyMap<string, number>,
-  lockstep: TaskContext["lockstep"],
-): void {
-  const [only, other] = plan.subtopologies;
-  const isSingle = !other && only?.sinkTopics.length === 1 && [...counts.values()].every((count) => count === 1);
-  if (isSingle && lockstep) return;
-  const message = `${plan.applicationId} cannot run in lockstep, which needs a runtime with cuts, one output topic, no repartitions, and topics with one partition.`;
-  throw new StreamsRuntimeError("INVALID_OPTION", message);
 }
 
 /**

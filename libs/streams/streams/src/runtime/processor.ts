@@ -15,7 +15,6 @@ import type { Output } from "../tasks/output";
 import { outlastOutage, type TaskContext } from "../tasks/task-context";
 import { attributed, commit, TaskError, throwFailures } from "./commit";
 import type { HostedTopology } from "./hosted-topology";
-import type { Lockstep } from "./lockstep";
 import { type Alarm, Pace, SLICE_MS } from "./scheduling";
 import { flushUnlessStalled } from "./stalled-writes";
 import type { Timeouts } from "./timeouts";
@@ -27,7 +26,6 @@ export interface ProcessorServices {
   readonly output: Output;
   readonly sources: SharedReader;
   readonly changelogs: SharedReader;
-  readonly lockstep: Lockstep | undefined;
   readonly alarm: Alarm;
   /** Aborted when the runtime begins to stop. */
   readonly signal: AbortSignal;
@@ -83,7 +81,7 @@ export class Processor {
   /** Works for one time slice, and commits if that is due. Returns how long the loop may sleep. */
   async step({ mayProcess, mayCommit }: { mayProcess: boolean; mayCommit: boolean }): Promise<number> {
     try {
-      const { settings, output, lockstep } = this.services;
+      const { settings, output } = this.services;
       output.refill();
       const isOverfull = (): boolean =>
         output.heldBytes >= settings.uncommittedBytesMax ||
@@ -91,9 +89,7 @@ export class Processor {
       // Only a commit frees the memory of uncommitted work.
       const hasRoom = (): boolean => mayCommit || !isOverfull();
       const mayWork = mayProcess && this.state === "open" && hasRoom();
-      lockstep?.step(performance.now());
       const isBusy = this.work(mayWork);
-      lockstep?.step(performance.now());
       let sleepMs = output.isFull ? BUFFER_FULL_MS : IDLE_MS;
       if (mayCommit && this.state === "open" && this.hasUncommittedWork) {
         const regularMs = this.lastCommit.endedMs + this.commitIntervalMs(isBusy);
@@ -217,8 +213,6 @@ export class Processor {
    * commit that a task has no backlog, so each repartition would otherwise add up to one commit interval of latency.
    */
   private earlyCommitMs(): number {
-    // The pace of the cuts limits these commits.
-    if (this.active.some((task) => task.hasReachedCut)) return 0;
     const isAwaited = ({ task, topology }: Processor["entries"][number]): boolean =>
       task instanceof ActiveTask && task.isAwaited && !task.hasBacklog && topology.rate <= EARLY_RATE_MAX;
     if (!this.services.settings.commitsEarly || !this.entries.some(isAwaited)) return Infinity;

@@ -1,8 +1,6 @@
 // An active task of the runtime. The `Task` of the topology package only computes, and this class connects it to I/O:
 // cursors feed it input, `TaskStores` restores its state, and a `TaskWriter` sends its output. The processing loop calls
 // `step`. A commit calls `drain`, `flush`, `positions` and `onCommitted`, in that order.
-//
-// A task in lockstep also has a `follower`, which lets it read only up to a cut: one consistent end offset for each input.
 
 import { setTimeout as delay } from "node:timers/promises";
 import { assert } from "@moldau/base";
@@ -22,7 +20,6 @@ import { asError } from "../errors";
 import { WRITE_SPREAD_MS } from "../time/progress-watch";
 import { isCopied, isOfEarlierTopic, type SourceEntry, withFacts } from "../topics/store-manifest";
 import { CommitQuota } from "./commit-quota";
-import { CutFollower } from "./cut-follower";
 import { InitialInput } from "./initial-input";
 import { InputCursor } from "./input-cursor";
 import type { InputPosition } from "./input-starts";
@@ -35,8 +32,6 @@ import { traceRecord } from "./trace-record";
 /** A step ends after the record with which it has taken this long, however slow the application's functions are. */
 const STEP_MS = 4;
 const RECORDS_PER_STEP_MAX = 1024;
-/** The results of one cut are committed together, unless their writes to stores exceed this. */
-const CUT_BYTES_MAX = 64 * 1024 * 1024;
 const SNAPSHOT_BYTES_MAX = 64 * 1024 * 1024;
 
 export class ActiveTask extends LocalTask {
@@ -54,9 +49,6 @@ export class ActiveTask extends LocalTask {
   readonly quota = new CommitQuota();
   private task: Task | undefined;
   private cursors: InputCursor[] = [];
-  private follower: CutFollower | undefined;
-  /** The high watermark of the output when the task started, if it runs in lockstep. */
-  private outputStart = 0;
   private unfollowProgress: (() => void) | undefined;
   /** The `InputHistory.sources` that this task's last commit has recorded. */
   private namedSources: readonly SourceEntry[] | undefined;
@@ -94,11 +86,6 @@ export class ActiveTask extends LocalTask {
     return this.cursors.some(({ lag }) => lag > 0);
   }
 
-  /** Whether the task has all results of a new cut (see `Lockstep`). Readers see them after the next commit. */
-  get hasReachedCut(): boolean {
-    return this.follower?.phase === "reached" && this.follower.hasNewCut;
-  }
-
   /** Whether inputs have been committed for the first time since this task's last commit, which should name them. */
   get hasNewSources(): boolean {
     return this.namedSources !== undefined && this.namedSources !== this.context.inputs.history.sources;
@@ -123,8 +110,7 @@ export class ActiveTask extends LocalTask {
     this.stepEndsMs = performance.now() + STEP_MS;
     const count = task.process(Math.min(RECORDS_PER_STEP_MAX, this.quota.remaining), nowMs, this.isOverdue);
     this.quota.take(count);
-    this.follower?.release(() => !this.isOverdue());
-    this.hasWork = count > 0 || this.follower?.phase === "releasing";
+    this.hasWork = count > 0;
     const { progress } = this.context;
     if (count > 0) this.isAwaited = progress.order.awaited.has(this.subtopology.id);
     else if (task.awaited.some(({ writer }) => writer !== undefined)) progress.hurry();
@@ -141,7 +127,6 @@ export class ActiveTask extends LocalTask {
   }
 
   flush(nowMs: number): void {
-    if (this.follower?.phase === "releasing") this.follower.release(() => this.stores.uncommittedBytes < CUT_BYTES_MAX);
     this.task!.flush(nowMs);
   }
 
@@ -181,8 +166,6 @@ export class ActiveTask extends LocalTask {
     this.hasWork ||= this.quota.remaining === 0;
     this.quota.renew();
     this.collectCounters(this.task!);
-    if (this.follower?.onCommitted())
-      this.context.lockstep!.onCommitted(this.follower, Math.max(this.outputStart, this.writer!.outputEnd));
   }
 
   /** Extends the initial input after another task has written the results of its own initial input to these topics. */
@@ -212,8 +195,6 @@ export class ActiveTask extends LocalTask {
     this.quota.renew();
     this.nextDeadlineMs = Infinity;
     this.unfollowProgress?.();
-    if (this.follower) this.context.lockstep!.leave(this.follower);
-    this.follower = undefined;
     for (const cursor of this.cursors.splice(0)) this.context.sources.remove(cursor);
     try {
       if (task !== undefined) this.collectCounters(task);
@@ -296,8 +277,6 @@ export class ActiveTask extends LocalTask {
         return position;
       }),
     );
-    if (this.context.lockstep)
-      this.outputStart = await offsets.highWatermark({ topic: this.subtopology.sinkTopics[0]!, partition: 0 });
     if (!signal.aborted) this.committed = positions;
     return positions;
   }
@@ -333,7 +312,6 @@ export class ActiveTask extends LocalTask {
       onFailure: (failure) => this.handle(failure),
       writers: order.writers,
       confirmsInputs: true,
-      hasBarriers: context.lockstep !== undefined,
       outputWriters: order.outputWriters.get(this.subtopology.id),
       lookUpEnds: context.options.streamTime === "java" ? undefined : (onEnds) => this.lookUpEnds(onEnds),
       usesWatermarks: context.options.streamTime !== "java",
@@ -364,16 +342,6 @@ export class ActiveTask extends LocalTask {
           ),
       ),
     );
-    if (context.lockstep) {
-      this.follower = new CutFollower(task, this.cursors, {
-        applicationId: context.plan.applicationId,
-        output: subtopology.sinkTopics[0]!,
-        outputEnd: this.outputStart,
-        isPaused: context.isPaused,
-        wake: host.wake,
-      });
-      context.lockstep.join(this.follower, this.outputStart);
-    }
     for (const cursor of this.cursors) context.sources.add(cursor, context.topics.get(cursor.topic)!.topicId);
     // The task must not wait for a topic that has fewer partitions than the subtopology has tasks.
     for (const topic of this.subtopology.sourceTopics) {

@@ -7,7 +7,6 @@ import type { StreamsCounters, StreamsWarning } from "../api/status";
 import { asError, isTransient } from "../errors";
 import type { OffsetLookup } from "../reading/offset-lookup";
 import type { SharedReader } from "../reading/shared-reader";
-import type { Lockstep } from "../runtime/lockstep";
 import type { UntimelyRecords } from "../time/untimely-records";
 import type { ProgressWatch } from "../time/progress-watch";
 import type { KeyCheck } from "../topics/key-check";
@@ -32,8 +31,6 @@ export interface TaskContext {
   readonly directory: StateDirectory | undefined;
   readonly offsets: OffsetLookup;
   readonly progress: ProgressWatch;
-  /** Set if the topology has `inLockstep`. */
-  readonly lockstep: Lockstep | undefined;
   readonly isPaused: () => boolean;
   readonly keyCheck: KeyCheck;
   readonly untimely: UntimelyRecords;

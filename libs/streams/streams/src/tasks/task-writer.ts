@@ -13,8 +13,6 @@ import type { ChangelogWrites, TaskStores } from "./task-stores";
 export class TaskWriter implements DeliveryListener {
   /** Records that are on their way, and have neither been acknowledged nor failed. */
   unacknowledged = 0;
-  /** The end of the acknowledged results of a task that writes one partition, or 0. */
-  outputEnd = 0;
   /** The number of records that wait in `Output.hold` for the next commit. */
   private held = 0;
   private state: "open" | "rejected" | "closed" = "open";
@@ -67,8 +65,7 @@ export class TaskWriter implements DeliveryListener {
   onAcknowledged({ offset }: RecordPlace, topic: string): void {
     this.unacknowledged--;
     const store = this.storesByTopic.size === 0 ? undefined : this.storesByTopic.get(topic);
-    if (store === undefined) this.outputEnd = offset + 1;
-    else if (this.state === "open") store.onLogged(offset);
+    if (this.state === "open") store?.onLogged(offset);
   }
 
   onFailed(error: Error, topic: string, bytes?: number): void {

@@ -46,7 +46,6 @@ export class TopologyTasks {
       name: plan.applicationId,
       version: version.slice(0, 12),
       subtopologies,
-      isInLockstep: context.options.inLockstep,
     };
     if (plan.globalStores.length === 0) return;
     const changelogs = plan.globalStores.flatMap((store) =>

@@ -108,16 +108,3 @@ test("random groups never run a task twice, and converge to a balanced assignmen
     }
   }
 });
-
-test("tasks in lockstep gather on one member, and only the others are balanced", () => {
-  const topologies = [...["u", "v", "w", "x"].map((name) => outline(1, { name, isInLockstep: true })), outline(2)];
-  let members = [
-    member("a", outline(0), { topologies, active: ["u/0_0", "app/0_0"] }),
-    member("b", outline(0), { topologies, active: ["v/0_0", "w/0_0", "app/0_1"] }),
-  ];
-  for (let round = 0; round < 4; round++) members = applied(members, assignTasks(members, rules));
-  expect(members.map(({ active }) => active)).toEqual([
-    ["app/0_0", "app/0_1"],
-    ["u/0_0", "v/0_0", "w/0_0", "x/0_0"],
-  ]);
-});

@@ -1,7 +1,7 @@
 // Assigns tasks to the members of a group. Sources: KIP-429 (cooperative rebalancing), KIP-441 (warm-up replicas).
 //
 // 1. A task stays with its owner. A task without one goes to a member whose state has caught up.
-// 2. Tasks in lockstep join the member that has most of them. Others move from busy members to idle ones until no move improves the balance.
+// 2. Tasks move from busy members to idle ones until no move improves the balance.
 // 3. A move to a member whose state lags is only prepared, with a warm-up replica. That member starts a rebalance when it has caught up.
 // 4. A task that leaves its owner is active nowhere for one generation. The owner commits, closes it, and starts a rebalance.
 import {
@@ -48,7 +48,6 @@ export function assignTasks(unordered: readonly MemberState[], rules: Assignment
     member.caughtUp?.includes(task.key) ? 0 : Math.max(0, lagOf(task, member) - rules.acceptableRecoveryLag);
   const placement = placeTasks(members, tasks, excessLag);
   const hosts = new Map(placement.hosts);
-  gatherLockstep(members, tasks, placement);
   balance(members, placement, excessLag);
 
   const result = new Map<string, MemberTasks>(
@@ -140,20 +139,6 @@ function placeTasks(members: readonly MemberState[], tasks: readonly GroupTask[]
   return placement;
 }
 
-/**
- * Puts the tasks in lockstep on the member that has most of them. If that member cannot run a new task yet, it still keeps the
- * others, and the new task waits elsewhere for the next rebalance.
- */
-function gatherLockstep(members: readonly MemberState[], tasks: readonly GroupTask[], placement: Placement): void {
-  const together = tasks.filter(({ isInLockstep }) => isInLockstep);
-  const countOf = (matches: (task: GroupTask) => boolean) => together.filter(matches).length;
-  const host = lowest(members, (member) => [
-    -countOf(({ owner }) => owner === member),
-    -countOf((task) => placement.hosts.get(task) === member),
-  ]);
-  for (const task of together) if (task.candidates.includes(host!)) placement.put(task, host!);
-}
-
 /** Moves tasks from busy members to idle ones. The loop ends, because each move lowers the sum of the squared loads. */
 function balance(members: readonly MemberState[], placement: Placement, excessLag: Lag): void {
   const moveOne = (): boolean => {
@@ -161,9 +146,7 @@ function balance(members: readonly MemberState[], placement: Placement, excessLa
     for (const to of byLoad) {
       for (const from of byLoad.toReversed()) {
         if (placement.load(from) - placement.load(to) < 2) break;
-        const movable = [...placement.tasksOf(from)].filter(
-          ({ candidates, isInLockstep }) => !isInLockstep && candidates.includes(to),
-        );
+        const movable = [...placement.tasksOf(from)].filter(({ candidates }) => candidates.includes(to));
         const task = lowest(movable, (each) => [
           placement.siblings(each, from) > placement.siblings(each, to) + 1 ? 0 : 1,
           excessLag(each, to),

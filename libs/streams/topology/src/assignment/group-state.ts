@@ -11,8 +11,6 @@ export interface TopologyOutline {
   readonly name: string;
   /** Equal for two members only if each task id means the same input partitions to both. */
   readonly version: string;
-  /** The tasks of all topologies with this flag run on one member. */
-  readonly isInLockstep?: boolean | undefined;
   readonly subtopologies: readonly { readonly id: number; readonly tasks: number; readonly hasChangelog: boolean }[];
 }
 
@@ -36,7 +34,6 @@ export interface GroupTask {
   readonly key: TaskKey;
   readonly subtopology: string;
   readonly hasChangelog: boolean;
-  readonly isInLockstep: boolean;
   /** The members that can run it. */
   readonly candidates: readonly MemberState[];
   readonly owner: MemberState | undefined;
@@ -64,7 +61,7 @@ export function chooseVersions(members: readonly MemberState[]): Map<string, Top
 export function tasksOf(members: readonly MemberState[], topologies: Iterable<TopologyOutline>): GroupTask[] {
   const owners = new Map(members.flatMap((member) => member.active.map((key) => [key, member] as const)));
   const tasks: GroupTask[] = [];
-  for (const { name, version, subtopologies, isInLockstep = false } of topologies) {
+  for (const { name, version, subtopologies } of topologies) {
     const candidates = members.filter((member) =>
       member.topologies.some((other) => other.name === name && other.version === version),
     );
@@ -74,7 +71,7 @@ export function tasksOf(members: readonly MemberState[], topologies: Iterable<To
         const owner = owners.get(key);
         const sums = (owner === undefined ? candidates : [owner]).map(({ offsetSums }) => offsetSums[key] ?? 0);
         const offsetSum = hasChangelog ? Math.max(...sums) : 0;
-        tasks.push({ key, subtopology: `${name}/${id}`, hasChangelog, isInLockstep, candidates, owner, offsetSum });
+        tasks.push({ key, subtopology: `${name}/${id}`, hasChangelog, candidates, owner, offsetSum });
       }
     }
   }

@@ -138,8 +138,6 @@ export interface TaskOptions {
   readonly onLate?: ((late: UntimelyRecord) => void) | undefined;
   readonly onSkipped?: ((skipped: SkippedRecord) => void) | undefined;
   readonly onAhead?: ((ahead: UntimelyRecord) => void) | undefined;
-  /** Whether the host calls `Task.passBarrier`. Otherwise each flush is a barrier. */
-  readonly hasBarriers?: boolean | undefined;
   /** The positions from the metadata of the committed offsets. */
   readonly committed?: readonly TaskPosition[] | undefined;
   /** With "fail", `process` throws a `StreamsError` that names the topic, partition, offset and step. */
@@ -214,8 +212,6 @@ export interface Task {
   drain(nowMs: number): boolean;
   /** Writes the caches to the stores and changelogs, and forwards their updates. If that starts asynchronous steps, `drain` again. */
   flush(nowMs: number): void;
-  /** Declares the input so far consistent, and forwards a part of the results that steps have withheld. Returns whether more remain. */
-  passBarrier?(): boolean;
   positions(): readonly TaskPosition[];
   resizeCache(bytesMax: number): void;
   /** Typed read access to a store, with its cached and uncommitted updates; undefined if the task has no such store to query. */

@@ -25,7 +25,6 @@ import type {
 import type { OpenStore, StoreDefinition } from "../stores/definition";
 import { InputWatermarks } from "../time/input-watermarks";
 import { type Lanes, lanesOf } from "../time/lanes";
-import { barrierOfTask } from "./barrier";
 import type { InputPartition } from "./input-partition";
 import type { InputQueue } from "./input-queue";
 import type { Inputs } from "./inputs";
@@ -77,7 +76,6 @@ export class StreamTask implements Task {
   private readonly flushes: readonly (() => boolean)[];
   private readonly steps: Steps;
   private readonly stores: readonly OpenStore[];
-  private readonly hasBarriers: boolean;
   private isStarted = false;
   /** Whether a flush has started asynchronous calls, whose results must be flushed too. */
   private isFlushing = false;
@@ -100,7 +98,6 @@ export class StreamTask implements Task {
       }
     }
     this.scope = scope;
-    this.hasBarriers = options.hasBarriers ?? false;
     ({ lanes: this.lanes, readings: this.readings } = openInputs(scope, layout, template, options));
     const byLane = this.lanes.map(({ partitions }) => partitions);
     this.partitions = byLane.flat();
@@ -284,21 +281,11 @@ export class StreamTask implements Task {
 
   flush(nowMs: number): void {
     this.resume(nowMs);
-    while (!this.hasBarriers && this.passBarrier());
     this.followWatermarks();
     this.isFlushing = !this.isIdle();
     if (this.isFlushing) return;
     this.steps.watermarks?.publish();
     for (const store of this.stores) store.checkpoint();
-  }
-
-  passBarrier(): boolean {
-    const barrier = this.scope.shared(barrierOfTask);
-    if (barrier.releases.length === 0) return false;
-    barrier.isPassing = true;
-    this.flushCaches();
-    barrier.isPassing = false;
-    return barrier.releases.some((release) => release());
   }
 
   positions(): readonly TaskPosition[] {

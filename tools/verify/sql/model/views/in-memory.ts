@@ -1,6 +1,6 @@
-// The real planner and tasks without a cluster. The seed decides which partition is read next, and when a task flushes or restarts,
-// and which commits the views that follow commits pass through. Each view also runs in two shared graphs, one in memory and one on
-// a store, which read the same topics.
+// The real planner and tasks without a cluster. The seed decides which partition is read next, and when a task flushes or restarts.
+// Each view also runs in two shared graphs, one in memory and one on a store, which read the same topics and are built while those
+// change. A shared view runs as the single task that stored views of earlier releases have.
 import { partitionOfKey, type SeededRandom } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import {
@@ -26,9 +26,6 @@ import { type Database, rowsOf } from "./oracle";
 import type { Observed, Sighting, Subject, Table, TextRows, Write } from "./subject";
 import { rowsOfTopic, textOf } from "./text-rows";
 
-/** By topic, its end at one commit. A view adds its own topic when it has reached that commit. */
-type Cut = Map<string, number>;
-
 interface Worker {
   readonly view: string;
   readonly subtopology: SubtopologyPlan;
@@ -39,12 +36,11 @@ interface Worker {
   isDirty: boolean;
   /** A slow task lets the later changes of a row overtake it through other tasks. */
   readonly isSlow: boolean;
-  readonly followsCommits: boolean;
-  /** The last cut whose results it has released. */
-  published?: Cut | undefined;
 }
 
 const functions = new FunctionRegistry();
+/** A step passes about two rows of a table, so that even the small tables of the model change while a view is built. */
+const SHORT_STEPS = { rowsInStep: 64 };
 
 export class InMemory implements Subject {
   readonly patienceMs = 0;
@@ -52,16 +48,16 @@ export class InMemory implements Subject {
   readonly counts = { changes: 0, records: 0 };
   readonly unmarkedTables = new Set<string>();
   private readonly seen: Sighting[] = [];
-  /** The current cut, and the later ones. */
-  private cuts: Cut[] = [];
+  /** The views that read only tables with marks. A graph reads other views from the topics of their tasks, which ignore commits. */
+  private readonly marked = new Set<string>();
   private catalog = EMPTY_CATALOG;
   private readonly ports = memoryPorts();
   private readonly logs = new Map<string, InputRecord[][]>();
   private readonly views = new Map<string, { materialization: Materialization; reports: string[] }>();
   private workers: Worker[] = [];
   readonly graphs = {
-    "graph in memory": new LocalGraph("memory", (topic) => this.logs.get(topic)!),
-    "graph on a store": new LocalGraph("store", (topic) => this.logs.get(topic)!),
+    "graph in memory": new LocalGraph("memory", (topic) => this.logs.get(topic)!, SHORT_STEPS),
+    "graph on a store": new LocalGraph("store", (topic) => this.logs.get(topic)!, SHORT_STEPS),
   };
 
   /** A task takes up to `batchMax` records at a time. `isWatched` records every state, which suits only small tables. */
@@ -85,7 +81,6 @@ export class InMemory implements Subject {
       this.addTopic(name, partitions);
       await this.publish(table, "r", `SELECT * FROM ${name}`);
     }
-    this.cuts = [new Map(tables.map(({ name }) => [name, this.logs.get(name)![0]!.length]))];
   }
 
   async create(name: string, select: string, partitions: number | undefined): Promise<void> {
@@ -94,7 +89,7 @@ export class InMemory implements Subject {
     const query = (await this.run(text, warnings))!;
     this.addTopic(name, query.sink.partitions);
     const isJustified = (warning: string) =>
-      !query.sink.view!.followsCommits && warning.includes("a part of a database transaction");
+      !query.sink.view!.isShared && warning.includes("a part of a database transaction");
     await this.launch(
       query,
       warnings.filter((warning) => !isJustified(warning)),
@@ -111,7 +106,8 @@ export class InMemory implements Subject {
   }
 
   private async launch(query: PersistentQuery, reports: string[]): Promise<void> {
-    const { name, view } = query.sink;
+    const { name } = query.sink;
+    if (query.sink.view!.isShared && query.sources.every(({ view }) => !view)) this.marked.add(name);
     const options: TopologyOptions = { functions, log: ({ message }) => void reports.push(message) };
     const { topology, materialization } = topologyOf(query, options);
     for (const graph of Object.values(this.graphs)) graph.add(query, options);
@@ -129,7 +125,6 @@ export class InMemory implements Subject {
           partition,
           offsets: new Map(),
           isDirty: true,
-          followsCommits: view!.followsCommits === true,
           isSlow: partition > 0 && this.random.chance(0.4),
         });
     }
@@ -152,18 +147,27 @@ export class InMemory implements Subject {
         this.append({ topic: table.name, partition: 0, key: null, value: '{"op":"t"}', timestampMs: 0, headers: [] });
       }
     }
-    const tables = [...this.cuts[0]!.keys()].filter((topic) => !this.views.has(topic));
-    this.cuts.push(new Map(tables.map((topic) => [topic, this.logs.get(topic)![0]!.length])));
+    if (!this.isWatched) return;
     // A graph commits after some transactions, and only reads others.
-    for (const graph of this.isWatched ? Object.values(this.graphs) : [])
-      await (this.counts.changes % 3 === 0 ? graph.commit() : graph.read());
+    for (const [reader, graph] of Object.entries(this.graphs)) {
+      if (this.counts.changes % 3 !== 0) await graph.read();
+      else
+        for (const name of await graph.commit(Date.now(), this.random.pick([0, 1, 2]))) this.look(reader, graph, name);
+    }
+  }
+
+  private look(reader: string, graph: LocalGraph, name: string): void {
+    if (!this.marked.has(name)) return;
+    const { columns } = this.catalog.sources.get(name)!;
+    const rows = graph.rowsOf(name).map((row) => textOf(columns, row));
+    this.seen.push({ reader: `the ${reader} of ${name}`, results: { [name]: rows } });
   }
 
   /** There are no transactions to abort here, so each task commits first. */
   async crash(): Promise<void> {
     for (let rounds = this.random.below(4); rounds > 0; rounds--) this.round();
     for (const worker of this.workers) {
-      if (worker.task) this.commit(worker);
+      worker.task?.flush(0);
       worker.task?.close();
       [worker.task, worker.isDirty] = [undefined, true];
     }
@@ -179,14 +183,16 @@ export class InMemory implements Subject {
     const results: Record<string, TextRows> = this.resultsOf(name);
     for (const [reader, graph] of Object.entries(this.graphs)) {
       await graph.commit();
+      if (this.isWatched) this.look(reader, graph, name);
       results[reader] = graph.rowsOf(name).map((row) => textOf(columns, row));
     }
-    return { results, reports: this.views.get(name)!.reports };
+    const faults = Object.values(this.graphs).flatMap((graph) =>
+      graph.faultsOf(name).map((each) => JSON.stringify(each)),
+    );
+    return { results, reports: [...this.views.get(name)!.reports, ...faults] };
   }
 
-  async sightings(names: readonly string[]): Promise<Sighting[]> {
-    const unseen = names.find((name) => !this.seen.some(({ results }) => name in results));
-    if (unseen) throw new Error(`${unseen} does not follow commits`);
+  async sightings(): Promise<Sighting[]> {
     return this.seen;
   }
 
@@ -203,16 +209,6 @@ export class InMemory implements Subject {
     return { topic: rowsOfTopic(columns, this.logs.get(name)!.flat()), store };
   }
 
-  /** Readers see a view after each commit of its task, unless the view says that it has no whole result. */
-  private commit({ task, view, followsCommits }: Worker): void {
-    task!.flush(0);
-    if (!followsCommits || !this.isWatched) return;
-    const { store, key } = this.views.get(view)!.materialization.wholeMark!;
-    if ((task!.view(store) as ReadOnlyKeyValueStore<string, string>).get(key) === null) return;
-    for (const [reader, rows] of Object.entries(this.resultsOf(view)))
-      this.seen.push({ reader: `the ${reader} of ${view}`, results: { [view]: rows } });
-  }
-
   async close(): Promise<void> {
     for (const { task } of this.workers) task?.close();
   }
@@ -220,44 +216,29 @@ export class InMemory implements Subject {
   /** Returns whether any work was left. */
   private round(): boolean {
     const { random } = this;
-    const followers = this.workers.filter(({ followsCommits }) => followsCommits);
-    if (this.cuts.length > 1 && followers.every(({ published }) => published === this.cuts[0]))
-      this.cuts.splice(0, Math.min(random.pick([1, 1, 3]), this.cuts.length - 1));
-    const cut = this.cuts[0]!;
-    let isBusy = this.cuts.length > 1;
+    let isBusy = false;
     for (const worker of this.workers) {
       const task = (worker.task ??= this.start(worker));
-      const isGated = (topic: string) => worker.followsCommits && topic !== worker.view;
-      const isDue = worker.followsCommits && worker.published !== cut;
-      isBusy ||= isDue;
-      if (worker.subtopology.sourceTopics.some((topic) => isGated(topic) && !cut.has(topic))) continue;
-      let isAtCut = true;
       for (const topic of worker.subtopology.sourceTopics) {
         const [log = [], from = 0] = [this.logs.get(topic)![worker.partition], worker.offsets.get(topic)];
-        const end = isGated(topic) ? cut.get(topic)! : log.length;
+        const end = log.length;
         if (from === end) continue;
-        [isBusy, isAtCut] = [true, false];
+        isBusy = true;
         if (random.chance(worker.isSlow ? 0.95 : 0.4)) continue;
         const records = log.slice(from, Math.min(end, from + 1 + random.below(this.batchMax)));
         worker.offsets.set(topic, from + records.length);
         task.add(topic, records);
         while (task.process(records.length, 0) > 0) worker.isDirty = true;
       }
-      if (isDue && isAtCut) {
-        task.process(0, 0);
-        while (task.passBarrier!());
-        worker.published = cut;
-        cut.set(worker.view, this.logs.get(worker.view)![0]!.length);
-      }
       isBusy ||= worker.isDirty;
-      if (!(isDue && isAtCut) && (!worker.isDirty || random.chance(0.5))) continue;
-      this.commit(worker);
+      if (!worker.isDirty || random.chance(0.5)) continue;
+      task.flush(0);
       worker.isDirty = false;
     }
     return isBusy;
   }
 
-  private start({ subtopology, partition, followsCommits }: Worker): Task {
+  private start({ subtopology, partition }: Worker): Task {
     const stores = new Map(subtopology.stores.map(({ name }) => [name, new MemoryStore()]));
     for (const { name, changelog, restore } of subtopology.stores)
       restore(stores.get(name)!, this.logs.get(changelog!.name)![partition]!);
@@ -270,7 +251,6 @@ export class InMemory implements Subject {
     return subtopology.createTask(partition, host, {
       cacheBytesMax: 4 << 20,
       idleMsMax: -1,
-      hasBarriers: followsCommits,
       onFailure: () => "fail",
     });
   }

@@ -34,6 +34,8 @@ export class OnServers implements Subject {
   private readonly views: string[] = [];
   private readonly seen: Sighting[] = [];
   private readonly together: Sighting[] = [];
+  /** The number of records that the topic of a view had when it moved to the shared graph. */
+  private readonly recordsBeforeMove = new Map<string, number>();
   private reading: Promise<void> | undefined;
   private isClosed = false;
   /** Of the server that is read continually. */
@@ -133,7 +135,7 @@ export class OnServers implements Subject {
     await leader.restart();
   }
 
-  async migrate(): Promise<void> {
+  async migrate(moving: readonly string[]): Promise<void> {
     if (!this.migrates) return;
     const admin = this.admin!;
     const sizes = async () =>
@@ -144,7 +146,6 @@ export class OnServers implements Subject {
       server.env.KSQL_MOLDAU_VIEWS_SHARED = "true";
       await server.restart();
     }
-    const moving = this.unmarkedTables.size > 0 ? [] : await this.followingViews();
     const hasChangelogs = async () =>
       (await admin.listTopics()).some(({ name }) => moving.some((view) => name.includes(`query_CVAS_${view}_`)));
     await until("the changelogs are deleted", async () => !(await hasChangelogs()), {
@@ -153,12 +154,18 @@ export class OnServers implements Subject {
     });
     const after = await sizes();
     if (after !== before) throw new Error(`the move has changed the numbers of records from ${before} to ${after}`);
+    for (const name of moving) this.recordsBeforeMove.set(name, (await readCommitted(admin, name)).length);
+    this.seen.length = 0;
   }
 
   async observe(name: string): Promise<Observed> {
     const { columns, rows, warning } = await this.select(name, this.server!);
     return {
-      results: { store: rows, topic: rowsOfTopic(columns, await readCommitted(this.admin!, name)) },
+      results: {
+        store: rows,
+        driver: await this.ask(`SELECT * FROM ${name}`),
+        topic: rowsOfTopic(columns, await readCommitted(this.admin!, name)),
+      },
       reports: warning ? [warning] : [],
     };
   }
@@ -169,7 +176,7 @@ export class OnServers implements Subject {
     for (const name of names) {
       const [{ columns }, records] = [await this.select(name, this.server!), await readCommitted(this.admin!, name)];
       for (const [index, { offset }] of records.entries()) {
-        if (records[index + 1]?.offset === offset + 1) continue;
+        if (records[index + 1]?.offset === offset + 1 || index + 1 < (this.recordsBeforeMove.get(name) ?? 0)) continue;
         sightings.push({
           reader: `the topic of ${name}`,
           results: { [name]: rowsOfTopic(columns, records.slice(0, index + 1)) },
@@ -186,8 +193,8 @@ export class OnServers implements Subject {
     for (let turn = 0; !this.isClosed; turn++) {
       await delay(5);
       const name = this.views[turn % this.views.length]!;
-      const read = await this.select(name, this.second ?? this.server!).catch(() => undefined);
-      if (read) this.seen.push({ reader: `a reader of ${name}`, results: { [name]: read.rows } });
+      const rows = await this.ask(`SELECT * FROM ${name}`).catch(() => undefined);
+      if (rows) this.seen.push({ reader: `a reader of ${name}`, results: { [name]: rows } });
       if (turn % 4 === 0) await this.countTogether().catch(() => undefined);
     }
   }
@@ -201,21 +208,21 @@ export class OnServers implements Subject {
     return views.flatMap(({ name, followsCommits }) => (followsCommits ? name : []));
   }
 
-  /** One query over all views that claim to follow commits. It may mix commits only if it says so. */
+  /** One query over all views that claim to follow commits. */
   private async countTogether(): Promise<void> {
     const names = await this.followingViews();
     if (names.length < 2) return;
+    const rows = await this.ask(names.map((name) => `SELECT '${name}', COUNT(*) FROM ${name}`).join(" UNION ALL "));
+    const results = Object.fromEntries(rows.map(([name, count]) => [countOf(name!), [[count!]]]));
+    this.together.push({ reader: "a query over several views", results });
+  }
+
+  /** Reads as drivers do, which show no notices. */
+  private async ask(text: string): Promise<TextRows> {
     const client = new Client({ host: "127.0.0.1", port: this.postgresPort, user: "model" }).on("error", () => {});
-    let isExcused = false;
-    client.on("notice", ({ message = "" }) => void (isExcused ||= /may show different commits/.test(message)));
     try {
       await client.connect();
-      const rows = await rowsOf(
-        client,
-        names.map((name) => `SELECT '${name}', COUNT(*) FROM ${name}`).join(" UNION ALL "),
-      );
-      const results = Object.fromEntries(rows.map(([name, count]) => [countOf(name!), [[count!]]]));
-      if (!isExcused) this.together.push({ reader: "a query over several views", results });
+      return await rowsOf(client, text);
     } finally {
       await client.end();
     }

@@ -119,7 +119,7 @@ async function runSeed(seed: number, database: Database, subject: Subject): Prom
         totals.comparisons++;
         totals.rows += expected.length;
       }
-      if (phase === 1) await subject.migrate?.();
+      if (phase === 1) await subject.migrate?.(promisedViews(existing, subject.unmarkedTables));
     }
     const sightings = await subject.sightings(promisedViews(views, subject.unmarkedTables));
     totals.states += sightings.length;

@@ -17,7 +17,7 @@ export interface Write {
 export type TextRows = readonly (readonly (string | null)[])[];
 
 export interface Observed {
-  /** Each way to read a view: its topic, and its store. */
+  /** Each way to read a view: its topic, its store, and a driver that ignores notices. */
   readonly results: Readonly<Record<string, TextRows>>;
   /** Warnings, and entries of the processing log. */
   readonly reports: readonly string[];
@@ -47,10 +47,10 @@ export interface Subject {
   write(writes: readonly Write[]): Promise<void>;
   /** Loses all local state, in the middle of the work. */
   crash(): Promise<void>;
-  /** Moves the views to the shared graph, if they began with changelogs. The database is quiet, so no topic may change. */
-  migrate?(): Promise<void>;
+  /** Moves these views to the shared graph, if they began with changelogs. The database is quiet, so no topic may change. */
+  migrate?(names: readonly string[]): Promise<void>;
   observe(name: string): Promise<Observed>;
-  /** All states that these views have had for their readers and in their topics. */
+  /** All states that these views have had for their readers and in their topics, since they are in the shared graph. */
   sightings(names: readonly string[]): Promise<Sighting[]>;
   close(): Promise<void>;
 }

@@ -1,5 +1,6 @@
 // What a driver needs to maintain views in one graph. All calls are synchronous. Work of unbounded size is an iterable that does a few
-// milliseconds of it for each element, so the driver can pause between elements. It must exhaust one before it changes the graph again.
+// milliseconds of it for each element, so the driver can pause between elements. It must exhaust one before it changes the graph again,
+// except where a method allows more.
 import type { Field, Row } from "@moldau/rows";
 import type { InputRecord, RecordFailure, SkippedRecord } from "@moldau/topology";
 import type { Source } from "../../catalog";
@@ -12,6 +13,26 @@ export interface OrderedStore {
   /** The first `limit` entries from `from` to before `to`, in the order of their keys' UTF-8 bytes. */
   range(from: string, to: string, limit: number): readonly { readonly key: string; readonly value: string }[];
 }
+
+export interface GraphOptions {
+  /** Without a store, the state is in memory. */
+  readonly store?: OrderedStore | undefined;
+  /** Multiplies the budget of each view. Default: 1. */
+  readonly budgetScale?: number | undefined;
+  /** About how many intermediate rows an element of an iterable handles. Default: 8,192. */
+  readonly rowsInStep?: number | undefined;
+  /** Whether a key cannot be read because it is one that the table has had before it was declared, or one that it has got since. */
+  readonly keyErrorOf?: ((error: Error, record: InputRecord) => "replaced" | "changed" | undefined) | undefined;
+}
+
+/** Why a view is wrong for the present rows of its tables. */
+export type ViewFault =
+  /** Without a column, the whole record cannot be read. */
+  | { readonly kind: "invalid_row"; readonly table: string; readonly column?: string }
+  | { readonly kind: "missing_column"; readonly table: string; readonly column: string }
+  | { readonly kind: "changed_key"; readonly table: string }
+  /** `problem` is a sentence without a full stop, which quotes no value. */
+  | { readonly kind: "inexact_value"; readonly problem: string };
 
 /** What `decode` adds to an event, so that the table can report it. */
 interface Origin {
@@ -33,7 +54,7 @@ export type TableEvent = Origin &
     | { readonly kind: "delete"; readonly key: Row }
     | { readonly kind: "truncate" }
     /** The record cannot be read, or has no key. */
-    | { readonly kind: "skip" }
+    | { readonly kind: "skip"; readonly key?: Row | undefined }
   );
 
 /** The rows of one source, which all views of the graph share. The driver also feeds the table of a view that other views read. */
@@ -43,18 +64,20 @@ export interface GraphTable {
   readonly fields: readonly Field[];
   /**
    * False for a new table, and after a view has appended fields. The driver then reads the topic from its start, and calls `complete`.
-   * If the table has rows already, it passes those records to `fill`, until it has reached the position of `apply`.
+   * If the table `isRead`, it passes those records to `fill`, until it has reached the position of `apply`.
    */
   readonly isComplete: boolean;
+  /** Whether a view has begun to read the rows. */
+  readonly isRead: boolean;
   /**
    * A promise only if the record names a new schema. `apply` and `fill` report invalid records and missing columns to the views.
    * @throws if the registry fails. The record can then be decoded again.
    */
   decode(record: InputRecord): TableEvent | Promise<TableEvent>;
-  /** Returns the work of a truncation. Other events are applied at once. */
+  /** Returns the work of a truncation, or of a batch of changes that the event has filled. */
   apply(event: TableEvent): Iterable<void> | undefined;
-  /** Sets the appended fields of a present row, and changes no view. */
-  fill(event: TableEvent): void;
+  /** Sets the appended fields of a present row, which changes no view. Returns the work of earlier changes that must precede it. */
+  fill(event: TableEvent): Iterable<void> | undefined;
   complete(): void;
 }
 
@@ -67,13 +90,22 @@ export interface ResultChange {
 export interface GraphView {
   readonly sink: Source;
   readonly tables: readonly GraphTable[];
+  /** The faults as of the last `commit`, from its first list that is not empty, or else from its end. */
+  readonly faults: readonly ViewFault[];
   /**
-   * The rows that have changed since the last call, each key once. The first call computes the view from its tables, which must be
-   * complete, and returns all rows. A list can be empty. Between two lists, the driver can change only tables that this view does not
-   * read. `nowMs` is the time of NOW().
+   * Passes a few more of the tables' rows through the operators, and returns whether all have passed. The tables must be complete at
+   * the first call. Between two calls, the driver can change the graph in any way. `nowMs` is the time of NOW().
+   * @throws as `commit`
+   */
+  build(nowMs: number): boolean;
+  /**
+   * The rows that have changed since the last call, each key once. The first call finishes `build`, and returns all rows. A list can be
+   * empty. The view's tables must not change before the first list that is not, and can from then on.
    * @throws the error that has stopped this view, possibly during an earlier `apply`. The driver then removes the view.
    */
   commit(nowMs: number): Iterable<readonly ResultChange[]>;
+  /** Stops all work for the view at once, also within an iterable. The driver then removes the view. */
+  cancel(): void;
 }
 
 export interface GraphViewOptions {

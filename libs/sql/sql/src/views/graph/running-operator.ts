@@ -4,16 +4,17 @@
 // run.
 
 import type { Row } from "@moldau/rows";
+import { type Account, weighed } from "../operators/account";
 import type { Emit, Operator, OperatorTask, Process } from "../operators/operator";
 import { HashTable } from "../state/hash-table";
 import { hashOfRow, heapBytesOf, isSameRow } from "../state/identity";
 import { type Change, NO_KEY } from "../state/state";
+import type { GraphState } from "./graph-state";
 
 const WAITING_MAX = 4096;
 const WAITING_BYTES_MAX = 8 << 20;
 /** Measuring each row would take as long as aggregating it. */
 const MEASURED_EVERY = 8;
-const KEYS_IN_STEP = 128;
 const NO_CHANGES: readonly Change[] = [];
 
 interface KeyChanges {
@@ -33,7 +34,8 @@ export class RunningOperator {
   constructor(
     private readonly operator: Operator,
     task: OperatorTask,
-    private readonly seed: number,
+    private readonly graph: Pick<GraphState, "seed" | "work">,
+    private readonly account: Account,
   ) {
     this.process = operator.open(task);
   }
@@ -41,14 +43,14 @@ export class RunningOperator {
   /** Returns the function that receives the changes of one input. Only a join has a side 1. */
   input(side: number): Emit {
     const { process } = this;
-    const { keyOf } = this.operator.inputs[side]!;
+    const keyOf = weighed(this.account, this.operator.inputs[side]!.keyOf);
     if (!this.operator.prefersBatches) {
       return side === 0
-        ? (row, weight) => process(keyOf(row), [[{ row, weight }], NO_CHANGES])
-        : (row, weight) => process(keyOf(row), [NO_CHANGES, [{ row, weight }]]);
+        ? (row, weight) => process(keyOf(row, weight), [[{ row, weight }], NO_CHANGES])
+        : (row, weight) => process(keyOf(row, weight), [NO_CHANGES, [{ row, weight }]]);
     }
     return (row, weight) => {
-      this.changesOf(keyOf(row)).inputs[side]!.push({ row, weight });
+      this.changesOf(keyOf(row, weight)).inputs[side]!.push({ row, weight });
       if (++this.count % MEASURED_EVERY !== 0) return;
       this.bytes += MEASURED_EVERY * heapBytesOf(row);
       if (this.count >= WAITING_MAX || this.bytes >= WAITING_BYTES_MAX) Array.from(this.processWaiting());
@@ -66,7 +68,7 @@ export class RunningOperator {
   }
 
   private changesOf(key: Row): KeyChanges {
-    const hash = hashOfRow(this.seed, key);
+    const hash = hashOfRow(this.graph.seed, key);
     let changes = this.waiting.get(hash, key);
     if (!changes) this.waiting.insert(hash, (changes = { key, inputs: this.operator.inputs.map(() => []) }));
     return changes;
@@ -77,7 +79,7 @@ export class RunningOperator {
     [this.waiting, this.count, this.bytes] = [noKeys(), 0, 0];
     for (let index = 0; index < items.length; index++) {
       this.process(items[index]!.key, items[index]!.inputs);
-      if ((index + 1) % KEYS_IN_STEP === 0) yield;
+      if (this.graph.work.isDue()) yield;
     }
   }
 }

@@ -4,8 +4,10 @@
 // The table decodes only the columns that its users (views) need. When a new view needs more, the table becomes incomplete,
 // and the driver reads the topic again: `fill` adds the new columns to the existing rows, and `complete` ends that. `apply`
 // takes ordinary changes.
+//
+// The table keeps changing while a view or an index is built. Each of them scans the rows, and receives only the changes of those
+// that its scan has passed. It finds the others later, with their changes.
 
-import { assert } from "@moldau/base";
 import { type Field, type Row, Types } from "@moldau/rows";
 import type { InputRecord } from "@moldau/topology";
 import { columnsOf, rowFieldsOf, type Source } from "../../catalog";
@@ -13,17 +15,16 @@ import type { PlanContext } from "../../planner/context";
 import { type Emit, joined, picker, typesOf } from "../operators/operator";
 import { HashTable, NO_SLOT } from "../state/hash-table";
 import { agreeAt, hashOfRow, haveSameStart, heapBytesOf } from "../state/identity";
-import type { Cells, KeyedRows, RowIndex, StateArea } from "../state/state";
-import type { GraphTable, TableEvent } from "./contract";
+import type { Cells, KeyedRows, RowIndex, RowScan, StateArea } from "../state/state";
+import type { GraphOptions, GraphTable, TableEvent, ViewFault } from "./contract";
 import type { GraphState, Holdings } from "./graph-state";
+import { RowDefects } from "./row-defects";
 import { tableDecoder, usedValuesOf } from "./table-decoder";
 import { TableReports, type TableUser, usesAny } from "./table-reports";
 
 /** A row that changes again before this many others have changed reaches the views only once. */
 const WAITING_MAX = 512;
 const WAITING_BYTES_MAX = 8 << 20;
-/** A change can have many results. */
-const CHANGES_IN_STEP = 64;
 
 /** One occurrence of the table in a view. */
 export interface TableReader {
@@ -32,6 +33,8 @@ export interface TableReader {
   readonly positions: readonly number[];
   /** Receives rows with all fields of the table. It must not throw. */
   readonly emit: Emit;
+  /** Set by the table while it passes its existing rows to the reader. */
+  scan?: RowScan | undefined;
 }
 
 export type Lookup = (key: Row, visit: (row: Row) => void) => void;
@@ -48,11 +51,16 @@ interface SharedIndex {
   readonly rows: RowIndex;
   readonly area: StateArea;
   readonly users: Set<TableUser>;
+  /** Undefined once the index is complete. */
+  scan: RowScan | undefined;
 }
 
 export class SharedTable implements GraphTable {
   fields: readonly Field[];
   isComplete = false;
+  isRead = false;
+  /** The number of rows. */
+  size = 0;
   /** Whether the table has omitted a row that a view with other columns could read. */
   hasOmittedRows = false;
   private readonly keyLength: number;
@@ -61,6 +69,9 @@ export class SharedTable implements GraphTable {
   /** The names of the invalid columns of a row. Views that use one of them do not see the row. */
   private readonly invalid: Cells;
   private invalidCount = 0;
+  private readonly defects: RowDefects;
+  /** The scans of readers and indexes that have not ended. */
+  private readonly scans = new Set<RowScan>();
   private readonly indexes = new Map<string | Admits, SharedIndex>();
   private readonly reports: TableReports;
   private readers: readonly TableReader[] = [];
@@ -74,6 +85,7 @@ export class SharedTable implements GraphTable {
     readonly source: Source,
     private readonly state: GraphState,
     private readonly context: PlanContext,
+    { keyErrorOf }: GraphOptions,
   ) {
     this.fields = columnsOf(source, "key");
     this.keyLength = this.fields.length;
@@ -81,12 +93,21 @@ export class SharedTable implements GraphTable {
     const key = typesOf(this.fields);
     this.rows = this.holdings.open().rows(key, this.keyLength);
     this.invalid = this.holdings.open().cells({ key, value: [Types.array(Types.STRING)] });
+    this.defects = new RowDefects(key, this.holdings, { keyErrorOf, environment: context.environment });
     this.reports = new TableReports(source);
     this.waiting = this.noEvents();
   }
 
   get isUsed(): boolean {
     return this.reports.users.length > 0;
+  }
+
+  get bytes(): number {
+    return this.holdings.bytes;
+  }
+
+  faultsOf(user: TableUser): ViewFault[] {
+    return [...this.defects.faultsOf(this.source.name, user.columns), ...this.reports.faultsOf(user)];
   }
 
   addUser(user: TableUser): void {
@@ -98,18 +119,19 @@ export class SharedTable implements GraphTable {
     this.rows.widen(typesOf(added));
     this.isComplete = false;
     this.decoder = undefined;
-    const isFilled = this.readers.length > 0;
-    const watched = usedValuesOf(this.source, isFilled ? added : this.fields).map(({ name }) => name);
-    this.reports.watch(watched, this.context, isFilled ? "fill" : "apply");
+    const watched = usedValuesOf(this.source, this.isRead ? added : this.fields).map(({ name }) => name);
+    this.reports.watch(watched, this.context, this.isRead ? "fill" : "apply");
   }
 
   *removeUser(user: TableUser): Iterable<void> {
     this.reports.remove(user);
+    for (const { user: owner, scan } of this.readers) if (scan && owner === user) this.scans.delete(scan);
     this.readers = this.readers.filter((reader) => reader.user !== user);
-    for (const [id, { users, area }] of this.indexes) {
+    for (const [id, { users, area, scan }] of this.indexes) {
       users.delete(user);
       if (users.size > 0) continue;
       this.indexes.delete(id);
+      if (scan) this.scans.delete(scan);
       yield* this.holdings.drop(area);
     }
     yield* this.isUsed ? this.flush() : this.holdings.dropAll();
@@ -131,22 +153,34 @@ export class SharedTable implements GraphTable {
     const isOmitted = invalid !== undefined && this.reports.users.every((user) => usesAny(user, invalid));
     this.hasOmittedRows ||= isOmitted;
     this.reports.note(event, "apply", isOmitted || event.kind === "skip");
+    this.defects.note(event);
     if (isOmitted || event.kind === "skip") return undefined;
-    if (this.readers.length === 0 && this.waiting.size === 0) this.change(event);
-    else this.postpone(event);
+    if (this.readers.length > 0 || this.waiting.size > 0) return this.postpone(event);
+    this.change(event);
     return undefined;
   }
 
   /** Copies the newly added columns from a record that is read again into the stored row. The readers see no change. */
-  fill(event: TableEvent): void {
+  fill(event: TableEvent): Iterable<void> | undefined {
+    if (event.kind === "put" && this.waiting.size > 0) return this.flushAndFill(event);
+    this.copyColumns(event);
+    return undefined;
+  }
+
+  private *flushAndFill(event: TableEvent): Iterable<void> {
+    yield* this.flush();
+    this.copyColumns(event);
+  }
+
+  private copyColumns(event: TableEvent): void {
     this.reports.note(event, "fill", event.kind === "skip");
     if (event.kind !== "put") return;
-    if (this.waiting.size > 0) this.flushAtOnce();
     const before = this.rows.get(event.row);
     if (!before) return;
     const after = joined(before.slice(0, this.knownLength), event.row.slice(this.knownLength));
-    this.replaceInIndexes(this.rows.put(after), after);
+    this.replaceInIndexes(this.rows.put(after), after, this.scansBefore(after));
     const isKnown = (name: string) => this.positionOf(name) < this.knownLength;
+    this.defects.fill(after, event.invalidColumns, isKnown);
     const earlier = this.invalidIn(after);
     if (!earlier && !event.invalidColumns) return;
     const names = [
@@ -169,28 +203,42 @@ export class SharedTable implements GraphTable {
       if (!event) continue;
       waiting.remove(slot);
       this.change(event);
-      if ((slot + 1) % CHANGES_IN_STEP === 0) yield;
+      if (this.state.work.isDue()) yield;
     }
     this.waiting = this.noEvents();
   }
 
-  /** Passes all rows to readers of one view. */
-  *replay(readers: readonly TableReader[]): Iterable<void> {
-    if (readers.length === 0) return;
-    for (const page of this.rows.pages()) {
-      let count = 0;
-      for (const row of page) {
-        const invalid = this.invalidIn(row);
-        for (const { user, emit } of readers) if (!invalid || !usesAny(user, invalid)) emit(row, 1);
-        if (++count % (4 * CHANGES_IN_STEP) === 0) yield;
-      }
-    }
+  /**
+   * From now on, the readers of one view receive changes. Returns the work that passes the existing rows to those in `replayed`,
+   * during which the table can change.
+   */
+  subscribe(readers: readonly TableReader[], replayed: readonly TableReader[]): Iterable<void> {
+    this.readers = [...this.readers, ...readers];
+    if (replayed.length === 0) return [];
+    const scan = this.startScan();
+    for (const reader of replayed) reader.scan = scan;
+    return this.replay(scan, replayed);
   }
 
-  /** From now on, the readers receive the changes. */
-  subscribe(readers: readonly TableReader[]): void {
-    assert(this.waiting.size === 0, "a table does not change while a view is built");
-    this.readers = [...this.readers, ...readers];
+  private *replay(scan: RowScan, readers: readonly TableReader[]): Iterable<void> {
+    for (let row = scan.next(); row; row = scan.next()) {
+      const invalid = this.invalidIn(row);
+      for (const { user, emit } of readers) if (!invalid || !usesAny(user, invalid)) emit(row, 1);
+      if (this.state.work.isDue()) yield;
+    }
+    this.scans.delete(scan);
+    for (const reader of readers) reader.scan = undefined;
+  }
+
+  private startScan(): RowScan {
+    const scan = this.rows.scan();
+    this.scans.add(scan);
+    return scan;
+  }
+
+  /** The scans that have yet to reach the row of this key, which is present. */
+  private scansBefore(key: Row): readonly (RowScan | undefined)[] | undefined {
+    return this.scans.size === 0 ? undefined : [...this.scans].filter((scan) => !scan.hasPassed(key));
   }
 
   /** Whether the positions are exactly those of the key columns, in any order. */
@@ -230,14 +278,18 @@ export class SharedTable implements GraphTable {
     if (!this.indexes.has(id)) {
       const area = this.holdings.open();
       const rows = this.rows.index(positions, area);
-      for (const page of this.rows.pages()) {
-        for (const row of page) if (admits?.(row) ?? true) rows.replace(undefined, row);
-        yield;
-      }
-      this.indexes.set(id, { admits, rows, area, users: new Set() });
+      this.indexes.set(id, { admits, rows, area, users: new Set(), scan: this.startScan() });
     }
-    const { rows, users } = this.indexes.get(id)!;
+    const index = this.indexes.get(id)!;
+    const { rows, users, scan } = index;
     users.add(user);
+    // Views that need the same index take turns at its scan.
+    for (let row = scan?.next(); row; row = scan!.next()) {
+      if (admits?.(row) ?? true) rows.replace(undefined, row);
+      if (this.state.work.isDue()) yield;
+    }
+    if (scan) this.scans.delete(scan);
+    index.scan = undefined;
     return (key, visit) => rows.scan(key, visit);
   }
 
@@ -245,7 +297,7 @@ export class SharedTable implements GraphTable {
     return new HashTable((event, key) => haveSameStart(keyedRowOf(event), key, this.keyLength));
   }
 
-  private postpone(event: RowEvent): void {
+  private postpone(event: RowEvent): Iterable<void> | undefined {
     const { waiting } = this;
     const key = keyedRowOf(event);
     const hash = hashOfRow(this.state.seed, key, this.keyLength);
@@ -253,19 +305,16 @@ export class SharedTable implements GraphTable {
     this.waitingBytes = (waiting.size === 0 ? 0 : this.waitingBytes) + heapBytesOf(key);
     if (slot === NO_SLOT) waiting.insert(hash, event);
     else waiting.items[slot] = event;
-    if (waiting.size >= WAITING_MAX || this.waitingBytes >= WAITING_BYTES_MAX) this.flushAtOnce();
-  }
-
-  private flushAtOnce(): void {
-    Array.from(this.flush());
+    return waiting.size >= WAITING_MAX || this.waitingBytes >= WAITING_BYTES_MAX ? this.flush() : undefined;
   }
 
   private *truncate(): Iterable<void> {
     this.waiting = this.noEvents();
+    yield* this.defects.clear();
     for (const page of this.rows.pages()) {
-      for (const [index, row] of page.entries()) {
+      for (const row of page) {
         this.change({ kind: "delete", key: row });
-        if ((index + 1) % CHANGES_IN_STEP === 0) yield;
+        if (this.state.work.isDue()) yield;
       }
     }
   }
@@ -277,11 +326,15 @@ export class SharedTable implements GraphTable {
   private change(event: RowEvent): void {
     const key = keyedRowOf(event);
     const [after, invalid] = event.kind === "put" ? [event.row, event.invalidColumns] : [];
-    const before = after ? this.rows.put(after) : this.rows.delete(key);
+    let before = after && this.rows.put(after);
+    const unaware = this.scansBefore(key);
+    if (!after) before = this.rows.delete(key);
+    this.size += Number(after !== undefined) - Number(before !== undefined);
     const wasInvalid = before && this.invalidIn(key);
     if (invalid || wasInvalid) this.setInvalid(key, wasInvalid, invalid);
-    this.replaceInIndexes(before, after);
-    for (const { user, positions, emit } of this.readers) {
+    this.replaceInIndexes(before, after, unaware);
+    for (const { user, positions, emit, scan } of this.readers) {
+      if (unaware?.includes(scan)) continue;
       const removed = wasInvalid && usesAny(user, wasInvalid) ? undefined : before;
       const added = invalid && usesAny(user, invalid) ? undefined : after;
       if (removed && added && agreeAt(removed, added, positions)) continue;
@@ -290,9 +343,14 @@ export class SharedTable implements GraphTable {
     }
   }
 
-  private replaceInIndexes(before: Row | undefined, after: Row | undefined): void {
+  private replaceInIndexes(
+    before: Row | undefined,
+    after: Row | undefined,
+    unaware: readonly (RowScan | undefined)[] | undefined,
+  ): void {
     if (this.indexes.size === 0) return;
-    for (const { rows, admits } of this.indexes.values()) {
+    for (const { rows, admits, scan } of this.indexes.values()) {
+      if (unaware?.includes(scan)) continue;
       if (admits)
         rows.replace(before && admits(before) ? before : undefined, after && admits(after) ? after : undefined);
       else rows.replace(before, after);

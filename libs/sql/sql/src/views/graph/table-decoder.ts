@@ -79,9 +79,9 @@ function decoderOf({ source, fields, context, log }: DecoderOptions, values: rea
   });
   const rowOf = recordReader(readers);
 
-  const recover = (error: unknown, record: InputRecord): TableEvent => {
+  const recover = (error: unknown, record: InputRecord, key?: Row | null): TableEvent => {
     if (error instanceof TableTruncated && followsTruncations(source)) return { kind: "truncate" };
-    if (error instanceof ValueError) return { kind: "skip", record, error };
+    if (error instanceof ValueError) return { kind: "skip", record, error, key: key ?? undefined };
     throw error;
   };
   const combine = (key: Row | null, value: Row | null, record: InputRecord): TableEvent => {
@@ -96,12 +96,13 @@ function decoderOf({ source, fields, context, log }: DecoderOptions, values: rea
     return isPromise(value) ? value.then((row) => combine(key, row, record)) : combine(key, value, record);
   };
   return (record) => {
+    let known: Row | null | undefined;
     try {
       const key = record.key && keySerde.deserialize(record.key, { topic, isKey: true, headers: record.headers });
-      const event = isPromise(key) ? key.then((row) => withKey(row, record)) : withKey(key, record);
-      return isPromise(event) ? event.catch((error: unknown) => recover(error, record)) : event;
+      const event = isPromise(key) ? key.then((row) => withKey((known = row), record)) : withKey((known = key), record);
+      return isPromise(event) ? event.catch((error: unknown) => recover(error, record, known)) : event;
     } catch (error) {
-      return recover(error, record);
+      return recover(error, record, known);
     }
   };
 }

@@ -6,8 +6,9 @@
 import type { InputRecord } from "@moldau/topology";
 import type { Source } from "../../catalog";
 import type { ColumnState, LogEntry, QueryContext } from "../../planner/context";
+import { quoteName } from "../../syntax";
 import { watchColumns } from "../absent-columns";
-import type { TableEvent } from "./contract";
+import type { TableEvent, ViewFault } from "./contract";
 
 /** How many errors are kept for later views. The limit applies to each class, so that harmless errors do not displace others. */
 const REMEMBERED_MAX = 20;
@@ -39,7 +40,7 @@ export class TableReports {
   private readonly reported = new Map<TableUser, Map<number, number>>();
   private readonly unreadable = new Map<unknown, Unreadable[]>();
   private readonly warnings = new Map<string, LogEntry>();
-  private readonly columnStates = new Map<string, ColumnState>();
+  private readonly missingColumns = new Set<string>();
   /** The watches of the columns that `apply` sets, and of those that `fill` sets. */
   private applied: Watch[] = [];
   private filled: Watch[] = [];
@@ -55,7 +56,17 @@ export class TableReports {
     const earlier = [...this.unreadable.values()].flat().sort((a, b) => a.record.offset - b.record.offset);
     for (const each of earlier) this.report(user, each);
     for (const entry of this.warnings.values()) warn(user, entry);
-    for (const state of this.columnStates.values()) if (user.columns.has(state.column)) user.context.onColumn?.(state);
+  }
+
+  /** A column is missing if the newest row lacks it. A serde's warning does not name its row, so it lasts. */
+  faultsOf(user: TableUser): ViewFault[] {
+    const table = this.source.name;
+    const missing = [...this.missingColumns].filter((column) => user.columns.has(column));
+    const isCut = [...this.warnings.values()].some((entry) => entry.isInexact && concerns(user, entry));
+    const faults = missing.map((column): ViewFault => ({ kind: "missing_column", table, column }));
+    return isCut
+      ? [...faults, { kind: "inexact_value", problem: `A type of ${quoteName(table)} cuts values` }]
+      : faults;
   }
 
   remove(user: TableUser): void {
@@ -93,9 +104,9 @@ export class TableReports {
     if (remembered.length < REMEMBERED_MAX) remembered.push({ record: copyRecord(record), error, columns });
   }
 
-  private readonly onColumn = (state: ColumnState): void => {
-    this.columnStates.set(state.column, state);
-    for (const user of this.reported.keys()) if (user.columns.has(state.column)) user.context.onColumn?.(state);
+  private readonly onColumn = ({ column, state }: ColumnState): void => {
+    if (state === "present") this.missingColumns.delete(column);
+    else this.missingColumns.add(column);
   };
 
   private report(user: TableUser, { record, error, columns }: Unreadable): void {
@@ -106,8 +117,10 @@ export class TableReports {
   }
 }
 
+const concerns = ({ columns }: TableUser, { column }: LogEntry) => column === undefined || columns.has(column);
+
 function warn(user: TableUser, entry: LogEntry): void {
-  if (entry.column === undefined || user.columns.has(entry.column)) user.context.log?.(entry);
+  if (concerns(user, entry)) user.context.log?.(entry);
 }
 
 function copyRecord({ topic, partition, offset, timestampMs, key, value, headers }: InputRecord): InputRecord {

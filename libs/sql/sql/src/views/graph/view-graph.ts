@@ -3,8 +3,8 @@ import { assert } from "@moldau/base";
 import type { Source } from "../../catalog";
 import type { PlanContext } from "../../planner/context";
 import type { ViewPlan } from "../view-plan";
-import type { GraphTable, GraphView, GraphViewOptions, OrderedStore } from "./contract";
-import { GraphState } from "./graph-state";
+import type { GraphOptions, GraphTable, GraphView, GraphViewOptions } from "./contract";
+import { GraphState, Work } from "./graph-state";
 import { RunningView } from "./running-view";
 import { SharedTable } from "./shared-table";
 
@@ -13,8 +13,7 @@ export class ViewGraph {
   /** Each table with the text of its definition. */
   private readonly definitions = new Map<SharedTable, string>();
 
-  /** Without a store, the state is in memory. */
-  constructor(private readonly options: { readonly store?: OrderedStore | undefined } = {}) {}
+  constructor(private readonly options: GraphOptions = {}) {}
 
   /** The shared tables. A topic can have several, for example after its table was declared again with other columns. */
   get tables(): GraphTable[] {
@@ -29,10 +28,13 @@ export class ViewGraph {
   /** The view's sources are tables without windows. @throws SqlError */
   add(plan: ViewPlan, sink: Source, options: GraphViewOptions = {}): GraphView {
     const { context } = plan;
-    const state = (this.state ??= new GraphState(this.options.store, (context.environment.random() * 2 ** 32) | 0));
+    const { store, rowsInStep } = this.options;
+    const seed = (context.environment.random() * 2 ** 32) | 0;
+    const state = (this.state ??= new GraphState(store, seed, new Work(rowsInStep)));
     const view = new RunningView(plan, sink, {
       ...options,
       state,
+      budgetScale: this.options.budgetScale,
       tableOf: (source) => this.tableOf(source, state, context),
     });
     try {
@@ -64,7 +66,7 @@ export class ViewGraph {
       changeFormat,
     ]);
     for (const [table, other] of this.definitions) if (other === definition && !table.hasOmittedRows) return table;
-    const table = new SharedTable(source, state, context);
+    const table = new SharedTable(source, state, context, this.options);
     this.definitions.set(table, definition);
     return table;
   }

@@ -5,7 +5,6 @@
 
 import type { Row } from "@moldau/rows";
 import {
-  barrierOfTask,
   customStep,
   type Header,
   type KeyValueStore,
@@ -69,8 +68,7 @@ interface KeyedTask {
   emit(row: Row, weight: number): void;
 }
 
-/** `isLast` is set if no further changes precede the barrier that the task has reached, which stands for a database commit. */
-type Open = (task: KeyedTask) => (changes: KeyChanges, isLast: boolean) => void;
+type Open = (task: KeyedTask) => (changes: KeyChanges) => void;
 
 interface BatchOptions {
   readonly stores?: readonly StoreBuilder<unknown>[];
@@ -87,7 +85,7 @@ const BATCH_BYTES_MAX = 8 << 20;
 const FORWARDED_MAX = 1000;
 const RECORD_CHARACTERS_MAX = 32 * 1024;
 const TICK_MS = 1000;
-const EMPTY_KEY = "[]";
+export const EMPTY_KEY = "[]";
 
 export function textStore(name: string): StoreBuilder<TextStore> {
   return Stores.keyValue({ name, key: Serdes.string, value: Serdes.string });
@@ -100,7 +98,7 @@ export class ViewSteps {
   readonly builder: StreamsBuilder = withOwnKeyChecks(new StreamsBuilder());
   readonly partitions: number;
   /** Whether all steps run in the task that reads the sources. */
-  readonly followsCommits: boolean;
+  readonly isSingleTask: boolean;
   private count = 0;
 
   constructor(
@@ -108,7 +106,7 @@ export class ViewSteps {
     { partitions, view }: Source,
   ) {
     this.partitions = partitions;
-    this.followsCommits = view?.followsCommits ?? false;
+    this.isSingleTask = view?.followsCommits ?? false;
   }
 
   nameOf(kind: string): string {
@@ -221,8 +219,7 @@ export class ViewSteps {
       };
       const process = open({ step, emit, store: (stores[0] && storeIn(task, stores[0])) as TextStore });
 
-      const barrier = task.shared(barrierOfTask);
-      const flush = (isLast = barrier.isPassing): boolean => {
+      const flush = (): boolean => {
         if (bytes === 0 && !isEmptyKeyDue) return false;
         const groups = new Map<string, KeyChanges>();
         const groupOf = (key: Row, text: string) =>
@@ -238,7 +235,7 @@ export class ViewSteps {
         task.cache.bytes -= bytes;
         [pending, bytes, isEmptyKeyDue] = [inputs.map(() => new Map<string, NetChange>()), 0, false];
         [task.timestampMs, task.headers] = [latestMs, latestHeaders];
-        for (const group of groups.values()) process(group, isLast);
+        for (const group of groups.values()) process(group);
         forwardResults();
         return true;
       };
@@ -280,7 +277,7 @@ export class ViewSteps {
           bytes += CHANGE_BYTES + 3 * text.length;
           task.cache.bytes += CHANGE_BYTES + 3 * text.length;
         }
-        if (bytes > BATCH_BYTES_MAX) flush(false);
+        if (bytes > BATCH_BYTES_MAX) flush();
       };
     });
   }

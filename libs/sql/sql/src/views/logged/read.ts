@@ -33,7 +33,7 @@ export function read(steps: ViewSteps, source: Source, fields: readonly Field[])
   const rows = rowsOf(steps, source, fields, name);
   if (source.kind === "STREAM")
     return { stream: rows.mapValues((row) => changesOf(row, 1)) as unknown as ChangeStream, isInternal: false };
-  const stream = (steps.followsCommits ? storedInPlace : storedByKey)(steps, { source, fields, name, rows });
+  const stream = (steps.isSingleTask ? storedInPlace : storedByKey)(steps, { source, fields, name, rows });
   return { stream, isInternal: true };
 }
 

@@ -1,6 +1,6 @@
 // The last step of a view's topology. It turns changes (rows with weights) into the records of the view's topic, and keeps
 // the store that pull queries read. A view that is computed again has a `generation`, and deletes the keys that only its
-// predecessor wrote. A view that follows the commits of a database withholds its results until such a commit is complete.
+// predecessor wrote.
 
 import { type Row, Types } from "@moldau/rows";
 import { customStep, type Header, type KeyValueStore, type Serde, storeIn, Stores } from "@moldau/topology";
@@ -12,8 +12,8 @@ import type { Materialization } from "../../planner/persistent-plan";
 import type { ViewColumn } from "../logical/nodes";
 import { GENERATED_KEY, generatedKey } from "../operators/generated-key";
 import { keyingOf } from "../operators/operator";
-import { type Changes, type ChangeStream, type KeyChanges, textStore, type ViewSteps } from "./changes";
-import { WHOLE_MARK, withheld } from "./withheld";
+import { type Changes, type ChangeStream, EMPTY_KEY, type KeyChanges, textStore, type ViewSteps } from "./changes";
+import { takeWithheld } from "./withheld";
 
 const STORE = "result";
 const WITHHELD = "withheld";
@@ -42,7 +42,7 @@ function inheritedKeys(steps: ViewSteps, sink: Source, layout: readonly ViewColu
           forward(null, [{ row: key, weight: 1 }], timeMs, []);
       },
   );
-  return { layout, branches: [{ stream, isInternal: steps.followsCommits }] };
+  return { layout, branches: [{ stream, isInternal: steps.isSingleTask }] };
 }
 
 type Candidate = readonly [count: number, row: Row];
@@ -85,7 +85,7 @@ export function writeResult(
     ...each,
     ...keyingOf(new Compiler(each.layout, context), by),
   }));
-  const waiting = steps.followsCommits ? textStore(WITHHELD) : undefined;
+  const waiting = steps.isSingleTask ? textStore(WITHHELD) : undefined;
 
   const results = steps.keyed(
     STORE,
@@ -109,9 +109,15 @@ export function writeResult(
           mark ? [...task.headers.filter(({ name }) => name !== mark.name), mark] : task.headers,
         );
       };
-      return waiting ? withheld({ step, store: storeIn(task, waiting), keys: steps.textOf(keys), rows }, apply) : apply;
+      if (!waiting) return apply;
+      let withheld = takeWithheld(storeIn(task, waiting), { keys: steps.textOf(keys), rows });
+      return (each) => {
+        for (const earlier of withheld) apply(earlier);
+        withheld = [];
+        if (each.text !== EMPTY_KEY) apply(each);
+      };
     },
-    { stores: waiting ? [definition, waiting] : [definition] },
+    { stores: waiting ? [definition, waiting] : [definition], needsStart: waiting !== undefined },
   ) as unknown as Stream;
   results.to(sink.topic, {
     name: "write",
@@ -123,7 +129,6 @@ export function writeResult(
     kind: "keyValue",
     isKeyRouted: !isGenerated,
     hasPlainKeys: false,
-    wholeMark: waiting && { store: WITHHELD, key: WHOLE_MARK },
     // The row ends with ROWTIME, ROWPARTITION and ROWOFFSET, of which a stored row has only the first.
     rowOf: (_key, stored, timestampMs) => [...(stored as [Candidate[]])[0].at(-1)![1], timestampMs, null, null],
   };

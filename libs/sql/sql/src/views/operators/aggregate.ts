@@ -8,7 +8,6 @@ import { idOf } from "../../analysis/inputs";
 import { bindAggregate, columnAt } from "../../expressions";
 import type { Aggregator } from "../../functions/definition";
 import { BUILT_IN_AGGREGATES } from "../../functions/postgresql";
-import type { QueryContext } from "../../planner/context";
 import { Compiler } from "../../planner/layout";
 import { abbreviate, type Call, notInViews } from "../../syntax";
 import { canonicalText, isContainer } from "../../values/compare";
@@ -18,6 +17,7 @@ import { type NodeOf, outputOf } from "../logical/nodes";
 import { isSameRow } from "../state/identity";
 import { sortOrderOf } from "../state/sort-order";
 import type { BagShape, Change, OperatorState } from "../state/state";
+import { type Account, accountOf, type OperatorContext } from "./account";
 import { copiesOf, joined, keyingOf, type Operator, typesOf } from "./operator";
 
 type Next = (total: Value, key: Row, changes: readonly Change[]) => Value;
@@ -49,7 +49,7 @@ function withCopies(aggregator: Aggregator, state: Value, args: readonly Value[]
 }
 
 /** A change reads all values of its group. The state is the result. */
-function collected(compiler: Compiler, call: Call): Maintained {
+function collected(compiler: Compiler, call: Call, account: Account): Maintained {
   const { type, entryTypes, entryOf, result } = compileCollecting(call, compiler);
   const guarded = compiler.guarded(call, result as (entries: Row) => Value, null);
   const subject = `A group of ${call.name.text}`;
@@ -58,19 +58,24 @@ function collected(compiler: Compiler, call: Call): Maintained {
     return (total, key, changes) => {
       let hasChanged = false;
       for (const { row, weight } of changes) {
+        account.weight = weight;
         const entry = entryOf(row);
         if (!entry) continue;
         values.add(key, { row: entry, weight });
         hasChanged = true;
       }
-      return hasChanged ? guarded(copiesOf(values, key, subject).map(({ entry }) => entry.row)) : total;
+      account.weight = 0;
+      if (!hasChanged) return total;
+      const rows = copiesOf(values, key, subject).map(({ entry }) => entry.row);
+      account.spend(rows.length);
+      return account.forKey(call, key, () => guarded(rows));
     };
   };
   return { type, initial: null, open, result: (total) => total };
 }
 
 /** MIN and MAX. The state is the result. */
-function extreme({ name, type, args, filter }: Bound, { at }: Call): Maintained {
+function extreme({ name, type, args, filter }: Bound, { at }: Call, account: Account): Maintained {
   const argument = args[0]!;
   const ordered = columnAt(0, meaningOf(type) === "json" ? Types.STRING : type);
   const order = sortOrderOf([{ ...ordered, descending: name === "MAX", at }]);
@@ -81,6 +86,7 @@ function extreme({ name, type, args, filter }: Bound, { at }: Call): Maintained 
       // Only the bag knows what follows a removed result, and which of two values of equal rank comes first.
       let needsScan = false;
       for (const { row, weight } of changes) {
+        account.weight = weight;
         const value = filter && !filter(row) ? null : argument(row);
         if (value === null) continue;
         values.add(key, { row: [value], weight });
@@ -111,12 +117,13 @@ function identityOf(value: Value): Value {
 const textOf = (identity: Value) => (Array.isArray(identity) ? (identity[0] as string) : canonicalText(identity));
 
 /** The function sees only the first copy of each value. */
-function ofDistinct({ args, filter }: Bound, aggregator: Aggregator): Maintained["open"] {
+function ofDistinct({ args, filter }: Bound, aggregator: Aggregator, account: Account): Maintained["open"] {
   return (state, place) => {
     const values = state.bag({ ...place, row: [], print: (row) => `[${row.map(textOf).join()}]` });
     return (earlier, key, changes) => {
       let total = earlier;
       for (const { row, weight } of changes) {
+        account.weight = weight;
         if (filter && !filter(row)) continue;
         const given = args.map((evaluate) => evaluate(row));
         const before = values.add(key, { row: given.every(isPlain) ? given : given.map(identityOf), weight });
@@ -127,11 +134,12 @@ function ofDistinct({ args, filter }: Bound, aggregator: Aggregator): Maintained
   };
 }
 
-function ofAll({ args, filter }: Bound, aggregator: Aggregator): Next {
+function ofAll({ args, filter }: Bound, aggregator: Aggregator, account: Account): Next {
   const only = args.length === 1 ? args[0] : undefined;
   return (earlier, _key, changes) => {
     let total = earlier;
     for (const { row, weight } of changes) {
+      account.weight = weight;
       if (filter && !filter(row)) continue;
       if (weight === 1 && only) total = aggregator.add(total, only(row) as never);
       else if (weight === 1 && args.length === 0) total = aggregator.add(total);
@@ -144,23 +152,24 @@ function ofAll({ args, filter }: Bound, aggregator: Aggregator): Next {
   };
 }
 
-function maintained(compiler: Compiler, call: Call): Maintained {
+function maintained(compiler: Compiler, call: Call, account: Account): Maintained {
   const { functions } = compiler.context;
-  if (needsAllRows(call, functions)) return collected(compiler, call);
+  if (needsAllRows(call, functions)) return collected(compiler, call, account);
   const bound = bindAggregate(call, compiler.scope(call));
   const { name } = bound;
-  if (name === "MIN" || name === "MAX") return extreme(bound, call);
+  if (name === "MIN" || name === "MAX") return extreme(bound, call, account);
   const aggregator = bound.bound.reversible ?? bound.bound;
   if (!aggregator.undo || isContainer(bound.type) || name === "ATTR" || !BUILT_IN_AGGREGATES.has(functions.find(name)!))
     throw notInViews(`the aggregate function ${name}`, call.at, "Use it in the query that reads the view.");
-  const open = call.distinct ? ofDistinct(bound, aggregator) : () => ofAll(bound, aggregator);
+  const open = call.distinct ? ofDistinct(bound, aggregator, account) : () => ofAll(bound, aggregator, account);
   return { type: aggregator.stateType, initial: aggregator.initial, open, result: aggregator.result };
 }
 
-export function aggregate({ from, keys, calls }: NodeOf<"aggregate">, context: QueryContext): Operator {
+export function aggregate({ from, keys, calls }: NodeOf<"aggregate">, context: OperatorContext): Operator {
   const { environment } = context;
   const compiler = new Compiler(outputOf(from), context);
-  const functions = calls.map(({ expression }) => maintained(compiler, expression));
+  const account = accountOf(context);
+  const functions = calls.map(({ expression }) => maintained(compiler, expression, account));
   const keying = keyingOf(
     compiler,
     keys.map(({ expression }) => expression),
@@ -199,10 +208,12 @@ export function aggregate({ from, keys, calls }: NodeOf<"aggregate">, context: Q
         after[0] = count;
         for (let index = 0; index < steps.length; index++)
           after[index + 1] = steps[index]!(before[index + 1]!, key, changes);
+        account.weight = 0;
         const isPresent = count > 0 || isTotal;
         if (stored ? isSameRow(stored, after) : !isPresent) return;
         groups.put(key, isPresent ? after : undefined);
-        if (isPresent) emit(joined(key, resultsOf(after, environment.report)), 1);
+        const results = account.forKey(functions, key, () => isPresent && resultsOf(after, environment.report));
+        if (results) emit(joined(key, results), 1);
         if (stored) emit(joined(key, resultsOf(stored)), -1);
       };
     },

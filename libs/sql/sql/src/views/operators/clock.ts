@@ -1,23 +1,26 @@
 // Appends a value that depends on the time. It keeps all rows, in the order of what is compared with the time, and the time for which
 // they were last passed on. When the time advances, only the rows between the old and the new bound are computed again.
 import type { Row } from "@moldau/rows";
-import type { QueryContext } from "../../planner/context";
 import { Compiler } from "../../planner/layout";
 import { valuesEqual } from "../../values/compare";
 import { CLOCK } from "../logical/clock";
 import { type NodeOf, outputOf } from "../logical/nodes";
 import { sortOrderOf } from "../state/sort-order";
 import { NO_KEY, type Visit } from "../state/state";
+import { accountOf, type OperatorContext } from "./account";
 import { joined, keyingOf, type Operator, typesOf } from "./operator";
 
-export function clock({ from, column, range }: NodeOf<"clock">, context: QueryContext): Operator {
+export function clock({ from, column, range }: NodeOf<"clock">, context: OperatorContext): Operator {
   const compiler = new Compiler(outputOf(from), context);
   const { layout } = compiler;
   const { evaluate } = new Compiler([...layout, CLOCK], context).value(column.expression);
+  const account = accountOf(context);
   /** `time` is a row with the time. The value takes its place. */
-  const resultAt = (time: Row, row: Row): Row => {
+  const resultAt = (time: Row, row: Row, weight: number): Row => {
     const result = joined(row, time);
+    account.weight = weight;
     result[layout.length] = evaluate(result);
+    account.weight = 0;
     return result;
   };
   const order = range && sortOrderOf([{ ...compiler.value(range.by), descending: false, at: range.by.at }]);
@@ -40,7 +43,7 @@ export function clock({ from, column, range }: NodeOf<"clock">, context: QueryCo
         if (valuesEqual(...bounds)) return false;
         let hasChanged = false;
         const computeAgain: Visit = ({ row, count }) => {
-          const [old, current] = [resultAt(earlier, row), resultAt(later, row)];
+          const [old, current] = [resultAt(earlier, row, -count), resultAt(later, row, count)];
           if (valuesEqual(old.at(-1)!, current.at(-1)!)) return;
           emit(current, count);
           emit(old, -count);
@@ -60,7 +63,7 @@ export function clock({ from, column, range }: NodeOf<"clock">, context: QueryCo
         if (hasChanged || changes.length > 0) time.set(nowMs);
         for (const change of changes) {
           rows.add(NO_KEY, change);
-          emit(resultAt(now, change.row), change.weight);
+          emit(resultAt(now, change.row, change.weight), change.weight);
         }
       };
     },

@@ -5,10 +5,10 @@
 
 import type { Row } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
-import type { QueryContext } from "../../planner/context";
 import { Compiler } from "../../planner/layout";
 import { type NodeOf, outputOf } from "../logical/nodes";
 import type { Bag, Change } from "../state/state";
+import { accountOf, type OperatorContext, weighed } from "./account";
 import { joined, keyingOf, type Operator, typesOf } from "./operator";
 
 interface Side {
@@ -22,10 +22,11 @@ interface Side {
 /** The names of the bags of the left and the right side. */
 export const SIDE_NAMES = ["L", "R"] as const;
 
-export function join(node: NodeOf<"join">, context: QueryContext): Operator {
+export function join(node: NodeOf<"join">, context: OperatorContext): Operator {
   const { equalities, condition, isLeft, isFull = false } = node;
   const layouts = [outputOf(node.left), outputOf(node.right)];
-  const matches = condition && new Compiler(layouts.flat(), context).predicate(condition);
+  const account = accountOf(context);
+  const matches = condition && weighed(account, new Compiler(layouts.flat(), context).predicate(condition));
   const [leftNulls, rightNulls] = layouts.map((layout) => layout.map(() => null)) as [null[], null[]];
   const inputs = layouts.map((layout, side) =>
     keyingOf(
@@ -52,10 +53,11 @@ export function join(node: NodeOf<"join">, context: QueryContext): Operator {
           other.rows.scan(key, (stored) => {
             const { row: partner, count, partners: before } = stored;
             let partners = before;
+            account.spend(changes.length);
             for (let index = 0; index < changes.length; index++) {
               const { row, weight } = changes[index]!;
               const pair = own.pair(row, partner);
-              if (matches && !matches(pair)) continue;
+              if (matches && !matches(pair, weight * count)) continue;
               emit(pair, weight * count);
               if (partnerCounts) partnerCounts[index]! += count;
               partners += weight;

@@ -1,10 +1,10 @@
 // The operators for the nodes of a plan.
 import type { Row } from "@moldau/rows";
-import type { QueryContext } from "../../planner/context";
 import { Compiler } from "../../planner/layout";
 import { checkElements } from "../../values/limits";
 import { compileExpansion } from "../functions/sets";
 import { type NodeOf, outputOf, type ViewNode } from "../logical/nodes";
+import { accountOf, type OperatorContext, weighed } from "./account";
 import { aggregate } from "./aggregate";
 import { clock } from "./clock";
 import { join } from "./join";
@@ -16,7 +16,7 @@ import { window } from "./window";
 /** @throws SqlError */
 export function operatorOf(
   node: NodeOf<"join" | "aggregate" | "window" | "clock" | "top">,
-  context: QueryContext,
+  context: OperatorContext,
 ): Operator {
   switch (node.kind) {
     case "join":
@@ -35,19 +35,20 @@ export function operatorOf(
 /** An operator without state. A row is taken back by computing its results again. @throws SqlError */
 export function rowOperatorOf(
   node: NodeOf<"filter" | "project" | "expand">,
-  context: QueryContext,
+  context: OperatorContext,
 ): (emit: Emit) => Emit {
   const compiler = new Compiler(outputOf(node.from), context);
+  const account = accountOf(context);
   switch (node.kind) {
     case "filter": {
-      const matches = compiler.predicate(node.condition);
+      const matches = weighed(account, compiler.predicate(node.condition));
       return (emit) => (row, weight) => {
-        if (matches(row)) emit(row, weight);
+        if (matches(row, weight)) emit(row, weight);
       };
     }
     case "project": {
-      const project = projectionOf(node, compiler);
-      return (emit) => (row, weight) => emit(project(row), weight);
+      const project = weighed(account, projectionOf(node, compiler));
+      return (emit) => (row, weight) => emit(project(row, weight), weight);
     }
     case "expand": {
       const expansion = compileExpansion(node, compiler);
@@ -59,9 +60,11 @@ export function rowOperatorOf(
         }
         return rows;
       };
-      const rowsOf = compiler.guarded(node.calls[0]!.expression, boundedRows, []);
+      const rowsOf = weighed(account, compiler.guarded(node.calls[0]!.expression, boundedRows, []));
       return (emit) => (row, weight) => {
-        for (const each of rowsOf(row)) emit(each, weight);
+        const rows = rowsOf(row, weight);
+        account.spend(rows.length);
+        for (const each of rows) emit(each, weight);
       };
     }
   }
@@ -75,7 +78,7 @@ function projectionOf({ columns }: NodeOf<"project">, compiler: Compiler): (row:
 }
 
 /** The rows of a node such as VALUES, which need no operator for each row. Undefined for other nodes. */
-export function constantRowsOf(node: ViewNode, context: QueryContext): Row[] | undefined {
+export function constantRowsOf(node: ViewNode, context: OperatorContext): Row[] | undefined {
   if (node.kind === "unit") return [[]];
   if (node.kind === "union") {
     const inputs = node.inputs.map((input) => constantRowsOf(input, context));
@@ -83,5 +86,6 @@ export function constantRowsOf(node: ViewNode, context: QueryContext): Row[] | u
   }
   if (node.kind !== "project") return undefined;
   const rows = constantRowsOf(node.from, context);
-  return rows?.map(projectionOf(node, new Compiler(outputOf(node.from), context)));
+  const project = rows && weighed(accountOf(context), projectionOf(node, new Compiler(outputOf(node.from), context)));
+  return rows?.map((row) => project!(row, 1));
 }

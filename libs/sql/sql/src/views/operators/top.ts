@@ -1,18 +1,25 @@
 // ROW_NUMBER and LIMIT. It keeps all rows of a partition in order, because a deletion lets the next one in.
 import type { Row } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
-import type { QueryContext } from "../../planner/context";
 import { Compiler } from "../../planner/layout";
 import { notInViews } from "../../syntax";
 import { type NodeOf, outputOf, TOP_ROWS_MAX } from "../logical/nodes";
 import { sortOrderOf } from "../state/sort-order";
 import type { Entry } from "../state/state";
+import { accountOf, type OperatorContext, weighed } from "./account";
 import { joined, keyingOf, type Operator, typesOf } from "./operator";
 
-export function top({ from, partitionBy, orderBy, limit, rank, at }: NodeOf<"top">, context: QueryContext): Operator {
+export function top(
+  { from, partitionBy, orderBy, limit, rank, at }: NodeOf<"top">,
+  context: OperatorContext,
+): Operator {
   if (limit > TOP_ROWS_MAX) throw notInViews(`a limit of more than ${TOP_ROWS_MAX} rows`, at);
   const compiler = new Compiler(outputOf(from), context);
-  const order = sortOrderOf(orderBy.map((key) => ({ ...key, ...compiler.value(key.expression) })));
+  const keys = orderBy.map((key) => ({ ...key, ...compiler.value(key.expression) }));
+  const order = sortOrderOf(keys);
+  const account = accountOf(context);
+  const computed = keys.filter(({ expression }) => expression.kind !== "column");
+  const countErrors = weighed(account, (row) => computed.forEach(({ evaluate }) => evaluate(row)));
   const keying = keyingOf(compiler, partitionBy);
 
   return {
@@ -39,7 +46,10 @@ export function top({ from, partitionBy, orderBy, limit, rank, at }: NodeOf<"top
       };
       return (partition, [changes = []]) => {
         const before = firstOf(partition);
-        for (const change of changes) rows.add(partition, change);
+        for (const change of changes) {
+          countErrors(change.row, change.weight);
+          rows.add(partition, change);
+        }
         const after = firstOf(partition);
         emitOthers(after, before, 1);
         emitOthers(before, after, -1);

@@ -2,17 +2,18 @@
 // whose values differ. Rows of equal rank are ordered by their text, so both computations agree with the earlier ones.
 import type { Row } from "@moldau/rows";
 import { idOf } from "../../analysis/inputs";
-import type { QueryContext } from "../../planner/context";
 import { Compiler } from "../../planner/layout";
 import { compileWindowValues } from "../functions/window";
 import { type NodeOf, outputOf } from "../logical/nodes";
 import { isSameRow } from "../state/identity";
+import { accountOf, type OperatorContext } from "./account";
 import { copiesOf, joined, keyingOf, type Operator, typesOf } from "./operator";
 
-export function window(node: NodeOf<"window">, context: QueryContext): Operator {
+export function window(node: NodeOf<"window">, context: OperatorContext): Operator {
   const { partitionBy, calls } = node;
   const compiler = new Compiler(outputOf(node.from), context);
   const compute = compileWindowValues(node, compiler);
+  const account = accountOf(context);
   const keying = keyingOf(compiler, partitionBy);
   const subject = `A partition of ${calls[0]!.expression.call.name.text}`;
 
@@ -33,7 +34,9 @@ export function window(node: NodeOf<"window">, context: QueryContext): Operator 
         const before = rowsOf();
         for (const change of changes) stored.add(partition, change);
         const after = rowsOf();
-        const [old, current] = [before, after].map((copies) => compute(copies.map(({ row }) => row))) as [Row[], Row[]];
+        account.spend(before.length + after.length);
+        const old = compute(before.map(({ row }) => row));
+        const current = account.forKey(node, partition, () => compute(after.map(({ row }) => row)));
         // Both lists are sorted by text, so they are compared in one pass.
         for (let [i, j] = [0, 0]; i < before.length || j < after.length;) {
           const [a, b] = [before[i], after[j]];

@@ -3,7 +3,7 @@ import type { Row } from "@moldau/rows";
 import { HashTable, NO_SLOT, SLOT_BYTES } from "./hash-table";
 import { hashOfRow, haveSameStart, heapBytesOf, isSameValue } from "./identity";
 import type { Heap } from "./memory-bags";
-import { type KeyedRows, PAGE_ROWS, type RowIndex, type StateArea } from "./state";
+import { type KeyedRows, PAGE_ROWS, type RowIndex, type RowScan, type StateArea } from "./state";
 
 export class MemoryRows implements KeyedRows {
   private readonly table: HashTable<Row>;
@@ -48,6 +48,23 @@ export class MemoryRows implements KeyedRows {
     const { items } = this.table;
     for (let start = 0; start < items.length; start += PAGE_ROWS)
       yield items.slice(start, start + PAGE_ROWS).filter((row) => row !== undefined);
+  }
+
+  /** A row keeps its slot for as long as it exists. */
+  scan(): RowScan {
+    const { table, heap, keyLength } = this;
+    let slot = 0;
+    return {
+      next() {
+        while (slot < table.items.length) {
+          const row = table.items[slot++];
+          if (row) return row;
+        }
+        slot = Infinity;
+        return undefined;
+      },
+      hasPassed: (key) => table.find(hashOfRow(heap.seed, key, keyLength), key) < slot,
+    };
   }
 
   widen(): void {}

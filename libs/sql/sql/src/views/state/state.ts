@@ -72,6 +72,14 @@ export interface OperatorState {
   time(): StoredTime;
 }
 
+/** One pass over rows that can change meanwhile. It returns each row that it finds ahead of it, as that row is by then. */
+export interface RowScan {
+  /** Undefined at the end, from which on it has passed every key. */
+  next(): Row | undefined;
+  /** Whether `next` will not return the row of this key, which must be present. */
+  hasPassed(key: Row): boolean;
+}
+
 /** Rows that begin with their key. */
 export interface KeyedRows {
   /** `key` can be a whole row. */
@@ -82,6 +90,7 @@ export interface KeyedRows {
   delete(key: Row): Row | undefined;
   /** Between two pages, only rows that were returned can be changed. */
   pages(): Iterable<readonly Row[]>;
+  scan(): RowScan;
   /** Appends columns. Present rows have NULL or no element for them. */
   widen(types: Types): void;
   /** An empty index, which the caller fills and maintains. It belongs to `area`. */

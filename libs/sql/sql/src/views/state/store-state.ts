@@ -3,12 +3,13 @@
 //
 //   a row                   key: the text of its key                                                      value: its text
 //   an entry of an index    key: the text of the indexed values, a line break, and that of the row's key  value: 1
-import type { Row, Value } from "@moldau/rows";
+import { type Row, Types as DataTypes, type Value } from "@moldau/rows";
 import type { Environment } from "../../functions";
 import { type RowText, rowText } from "../../planner/internal-serde";
+import { orderOf } from "../../values/order";
 import type { OrderedStore } from "../graph/contract";
 import { agreeAt, heapBytesOf } from "./identity";
-import { type KeyedRows, PAGE_ROWS, type RowIndex, type StateArea, type Types } from "./state";
+import { type KeyedRows, PAGE_ROWS, type RowIndex, type RowScan, type StateArea, type Types } from "./state";
 import { type TextEntries, TextState } from "./text-state";
 
 /** Every key within an area starts with a printable ASCII character or a line break. */
@@ -104,10 +105,15 @@ export class StoreArea extends TextState implements StateArea {
   }
 }
 
+/** The order of the store's keys. */
+const byCodePoints = orderOf(DataTypes.STRING, { isStrict: true });
+
 class StoreRows implements KeyedRows {
   private readonly printKey: (row: Row) => string;
   private text: RowText;
   private readonly cache = new Map<Value, Row>();
+  /** The number of writes, by which a scan notices that its page is out of date. */
+  private version = 0;
 
   constructor(
     private readonly entries: PrefixedEntries,
@@ -133,15 +139,37 @@ class StoreRows implements KeyedRows {
   }
 
   put(row: Row): Row | undefined {
+    this.version++;
     return this.replace(row, this.text.print(row));
   }
 
   delete(key: Row): Row | undefined {
+    this.version++;
     return this.replace(key, null);
   }
 
   *pages(): Iterable<readonly Row[]> {
     for (const page of this.entries.pages("", LAST_KEY)) yield page.map(({ value }) => this.text.parse(value));
+  }
+
+  scan(): RowScan {
+    let passed = "";
+    let isDone = false;
+    let reading: { version: number; entries: Iterator<{ key: string; value: string }, void> } | undefined;
+    return {
+      next: () => {
+        if (reading?.version !== this.version) {
+          const entries = this.entries.range(`${passed}\x01`, LAST_KEY)[Symbol.iterator]();
+          reading = { version: this.version, entries };
+        }
+        const entry = isDone ? undefined : reading.entries.next().value;
+        isDone = !entry;
+        if (!entry) return undefined;
+        passed = entry.key;
+        return this.text.parse(entry.value);
+      },
+      hasPassed: (key) => isDone || byCodePoints(this.printKey(key), passed) <= 0,
+    };
   }
 
   widen(types: Types): void {
