@@ -116,14 +116,22 @@ export const commandChecks: Checks<Site> = {
     assert.match(await create("--view", "TYPED", "--schema", "public"), /public.typed exists, and is not the copy/);
   },
 
-  async "the commands show a view's warning as the status table does, and a removed copy leaves no incident"(site) {
-    await site.sql("CREATE VIEW shares AS SELECT id, 1 / (id - 3) AS share FROM things;");
+  async "the commands show a view's warning as the status table does, a wrong view stops its copy, and a removed copy leaves no incident"(
+    site,
+  ) {
+    await site.sql(`CREATE VIEW parts AS SELECT id, flag FROM things;
+      CREATE VIEW shares AS SELECT id, 1 / (id - 9) AS share FROM parts;`);
     await site.moldau(0, "view-copy", "create", "second", urlOf(site.target), "--view", "shares");
+    const shown = await fetch(`${site.servers[0]!.url}/ksql`, { method: "POST", body: '{"ksql":"SHOW VIEWS;"}' });
+    const [upstream] = /CVAS_PARTS_\d+/.exec(await shown.text())!;
+    await site.sql(`PAUSE ${upstream};`);
     await untilStatus(site, "shares", /^outdated/);
     const show = () => site.moldau(0, "view-copy", "show", "second");
     await until("show has the state", async () => /State: +outdated[^]*shares +outdated/.test(await show()), WAIT);
     const incidents = openIncidents(site.admin, "second");
-    await site.sql("DROP VIEW shares;");
+    await site.sql(`RESUME ${upstream}; CREATE OR REPLACE VIEW shares AS SELECT id, 1 / (id - 3) AS share FROM parts;`);
+    await untilStatus(site, "shares", /^waiting: The view shares is not copied.*Cannot compute/);
+    await site.sql("DROP VIEW shares; DROP VIEW parts;");
     await remedied("waiting-view-copy", incidents, () => site.moldau(0, "view-copy", "remove", "second"));
     await site.target.query("DELETE FROM moldau_views.moldau_view_offsets WHERE connector = 'second'");
   },

@@ -216,7 +216,8 @@ export class Simulation {
   /** Removes the views that have failed, and starts those that are not running. */
   private reconcile(): void {
     const { random, database } = this;
-    this.views = this.views.filter((view) => !this.isLost(view));
+    const former = this.views;
+    this.views = former.filter((view) => !this.isLost(view));
     for (const [definition, stored] of this.stored) {
       if (this.views.some((view) => view.definition === definition)) continue;
       const tableOf = (topic: string): Table =>
@@ -225,7 +226,11 @@ export class Simulation {
           () => new Table(topic, database.logs.get(topic)!, random.pick([1, 1, 0.1])),
         );
       const upstream = definition.upstream.map((each) => this.views.find((view) => view.definition === each)!);
-      this.views.push(new View(definition, stored, definition.topics.map(tableOf), upstream));
+      const started = new View(definition, stored, definition.topics.map(tableOf), upstream);
+      // An owner keeps the cut and the published rows of a failed view.
+      const failed = former.find((view) => view.definition === definition);
+      if (failed) [started.cut, started.given] = [failed.cut, stored.result];
+      this.views.push(started);
     }
   }
 
