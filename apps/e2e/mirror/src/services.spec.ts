@@ -97,17 +97,18 @@ test("a failover stops those whose output is behind their offsets", async () => 
   await target.untilStatus(name, ({ lagSeconds }) => lagSeconds);
   appendFileSync(file, "c\n");
   await expectResults(source, ["A", "B", "C"]);
-  await source.admin.deleteRecords([{ topic: "lines", partition: 0, beforeOffset: 3 }]);
+  // Each line takes two offsets, with the marker of its transaction.
+  await source.admin.deleteRecords([{ topic: "lines", partition: 0, beforeOffset: 6 }]);
   await target.admin.mirror({ action: "resume", name });
   await target.untilStatus(name, ({ topics }) =>
-    topics.some(({ lagRecords, partitions }) => partitions[0]!.stop && lagRecords === 1),
+    topics.some(({ lagRecords, partitions }) => partitions[0]!.stop && lagRecords === 2),
   );
   await quietPeriod(3_000);
   await target.failOver(name);
   const { review, topics } = await target.untilStatus(name, (status) => status.review);
   expect(topics.find((topic) => topic.name === "lines")!.partitions[0]!.handover).toMatchObject({
-    endOffset: 2,
-    sourceEndOffset: 3,
+    endOffset: 4,
+    sourceEndOffset: 6,
     stop: { kind: "expired" },
   });
   expect(review!.workloads.map(({ isStopped }) => isStopped)).toEqual([true, true]);
