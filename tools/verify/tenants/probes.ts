@@ -189,6 +189,7 @@ const calls: { [Name in CallName]?: (aim: Aim) => CallRequest<Name>[] } = {
   inspection: () => [true],
   nodes: () => [true],
   pipeline: ({ wantsAll }) => (wantsAll ? [{ stages: true }] : []),
+  clients: ({ name }) => [{ topic: name }, { group: name }, { activity: true }],
   serviceReport: ({ name }) => [
     {
       kind: "connect",

@@ -73,6 +73,7 @@ export class FakeAdmins {
       decommissionBroker: () => Promise.reject(new Error("this cluster has no balancer")),
       describeWorkloads: async () => ({ workloads: [CAPTURE], affectedTopics: CAPTURE.outputs }),
       changeWorkload: async () => true,
+      listClients: (query) => this.cluster.onListClients(query),
       describePipeline: async () => ({
         findings: this.cluster.findings,
         counts: {},

@@ -30,6 +30,7 @@ const toBytes = (value: Uint8Array | string | null | undefined): Uint8Array | nu
 export class FakeClusterState {
   balancer: Awaited<ReturnType<Admin["describeBalancer"]>>;
   /** Responds to the requests of `moldau mirror`. */
+  onListClients: Admin["listClients"] = () => Promise.resolve(undefined);
   onMirror: (request: MirrorRequest) => MirrorResponse = () => ({ mirrors: [] });
   /** What the cluster reports about its pipeline. */
   findings: HealthFinding[] = [];

@@ -77,6 +77,18 @@ it("a key that needs a restart is rejected with the reason", async () => {
   expect(await valueOf({ type: "topic", name: "validated" }, "retention.ms")).toEqual(["86400000", fromFile]);
 });
 
+it("the log level of a controller, which does not register, is changed through a gateway", async () => {
+  const controller = { type: "broker-logger", name: String((await admin.describeQuorum())!.leaderId) } as const;
+  expect((await admin.describeNodes()).nodes.find(({ nodeId }) => String(nodeId) === controller.name)?.roles).toEqual([
+    "controller",
+  ]);
+  await admin.alterConfigs(controller, { "moldau.controller": "DEBUG" });
+  expect(await admin.describeConfigs(controller)).toContainEqual(
+    expect.objectContaining({ name: "moldau.controller", value: "DEBUG" }),
+  );
+  await admin.alterConfigs(controller, { "moldau.controller": null });
+});
+
 it("log levels of a broker are listed and changed on that broker alone", async () => {
   const levels = async (nodeId: number) =>
     new Map(

@@ -47,6 +47,8 @@ it("throttle a producer that writes more, without losing records", async () => {
     expect(await send(26)).toBeGreaterThan(2_000);
     const metrics = await cluster.metrics();
     expect(metrics).toMatch(/kafka_server_produce_throttle_time\{user="",client_id="eager"\} [1-9]/);
+    const [eager] = (await admin.listClients({ sort: "throttleMs" }))!.clients;
+    expect([eager!.clientId, eager!.throttleMs > 0, eager!.topics[0]!.bytesIn > 0]).toEqual(["eager", true, true]);
     const end = await admin.listOffsets([{ topic: "t", partition: 0 }], "latest");
     expect([...end.values()]).toEqual([26]);
   } finally {

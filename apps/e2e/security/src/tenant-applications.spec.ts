@@ -63,6 +63,25 @@ it("gives each tenant its own topics, and the cluster's administrator the full n
   await expect(shop!.createTopic({ name: "orders" })).rejects.toThrow("'orders' already exists");
 });
 
+it("shows a tenant its own clients with its own names, and a user without permissions only itself", async () => {
+  await using till = createProducer({ ...as("ada"), clientId: "till" });
+  await using teller = createProducer({ ...as("ben"), clientId: "teller" });
+  await using outsider = createAdmin({ ...as("outsider"), clientId: "curious" });
+  await outsider.listTopics();
+  for (const admin of [shop!, bank!]) await admin.createTopic({ name: "sales", partitions: 1 });
+  for (const producer of [till, teller]) await producer.send({ topic: "sales", value: "1" });
+  const writersOf = async (admin: Admin, topic: string) =>
+    (await admin.listClients({ topic }))!.clients.map(({ clientId, topics }) => [clientId, topics[0]!.name]);
+  expect([await writersOf(shop!, "sales"), await writersOf(shop!, "bank.sales")]).toEqual([[["till", "sales"]], []]);
+  expect(await writersOf(root!, "bank.sales")).toEqual([["teller", "bank.sales"]]);
+
+  const ofShop = (await shop!.listClients({ activity: true }))!;
+  expect(JSON.stringify(ofShop)).not.toMatch(/teller|curious|bank|shop\./);
+  expect(ofShop.activity).toMatchObject({ topics: [{ name: "sales", clients: 1 }], nodes: [] });
+  expect((await outsider.listClients())!.clients).toMatchObject([{ clientId: "curious", gateways: [] }]);
+  await expect(outsider.listClients({ limit: -1 })).rejects.toThrow("limit must be a whole number");
+});
+
 it("keeps an ACL for everybody and everything inside the tenant", async () => {
   expect([await createUser("shop.bob"), await createUser("outsider")]).toEqual([
     undefined,

@@ -447,6 +447,7 @@ class Host implements RunningHost {
       access,
       audit,
       facts: this.view.facts,
+      activity: this.view,
       markers: node.markers,
       sharedPorts,
       onControllerImage: (image) => {

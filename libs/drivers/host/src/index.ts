@@ -83,3 +83,4 @@ export { reportWaiting } from "./process/report-waiting";
 export { storeWorkloadChanges } from "./store-workload-changes";
 export { entryChecksum } from "@moldau/metadata-observer";
 export { TenantMeter } from "./tenant-meter";
+export type { ActivityReport, GatewayClients } from "./console/cluster-activity";

@@ -5,6 +5,7 @@ import type { MetadataImage } from "@moldau/metadata";
 import type { MetadataObserver } from "@moldau/metadata-observer";
 import type { ClusterRole, Peers, PeersOf, ServiceRegistry } from "@moldau/rpc";
 import type { Access } from "@moldau/security";
+import type { ClusterActivity } from "./console/cluster-activity";
 import type { FactExchange } from "./console/fact-exchange";
 import type { NodeMarkers } from "./registration/node-markers";
 import type { SharedPort } from "./shared-port";
@@ -40,6 +41,8 @@ export interface RoleContext<Name extends ClusterRole = ClusterRole> extends Env
   audit?: AuditLog | undefined;
   /** The facts for the health checks and the pipeline's graph. */
   facts?: FactExchange | undefined;
+  /** The nodes and the clients of the whole cluster. */
+  activity?: ClusterActivity | undefined;
   /** Facts that a role adds to the node's registration; see `node-markers.ts`. */
   markers?: NodeMarkers | undefined;
   /** The ports that this node's clients share with the other roles. The first is that of the RPC listener. */

@@ -203,6 +203,10 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     return this.socket.writableLength + (this.sendQueue?.bytes ?? 0);
   }
 
+  get mutedMs(): number {
+    return this.muting.totalMs;
+  }
+
   mute(ms: number): void {
     if (!this.closed) this.muting.extend(ms);
   }

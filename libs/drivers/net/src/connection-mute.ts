@@ -16,6 +16,8 @@ type State =
 const OPEN: State = { at: "open" };
 
 export class ConnectionMute {
+  /** The sum of all pauses so far, including the rest of the current one. */
+  totalMs = 0;
   private state = OPEN;
 
   constructor(
@@ -33,6 +35,7 @@ export class ConnectionMute {
     const untilMs = nowMs + ms;
     if (ms <= 0 || (state.at === "muted" && untilMs <= state.untilMs)) return;
     this.stop();
+    this.totalMs += Math.ceil(state.at === "muted" ? Math.min(ms, untilMs - state.untilMs) : ms);
     const startedMs = state.at === "muted" ? state.startedMs : nowMs;
     const lift = (): void => {
       this.state = { at: "lifted", startedMs, endedMs: this.nowMs() };

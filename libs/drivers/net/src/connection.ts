@@ -30,6 +30,8 @@ export interface Connection<D = unknown> {
    * Kafka throttles by responding first and muting afterwards.
    */
   mute(ms: number): void;
+  /** The sum of the pauses that `mute` has imposed. */
+  readonly mutedMs?: number;
   /**
    * The time since which the current request may have waited for the end of a mute, or 0 if it did not wait. Unit: ms of the
    * server's clock.

@@ -37,7 +37,10 @@ export async function startControllerGateway(
       ...authenticator.openSession(connection),
     }),
     handle,
-    closed: (connection, reason, endedBy) => records.closed(connection, reason, endedBy),
+    closed: (connection, reason, endedBy) => {
+      gateway.clients.table.disconnected(connection.data.client, context.clock.monotonicMs());
+      records.closed(connection, reason, endedBy);
+    },
     refused: (client, port, reason, refusedFor, listener) => {
       records.refused(client, port, reason, refusedFor);
       if (listener !== undefined) authenticator.handshakeFailed(listener, client, reason);
@@ -61,6 +64,7 @@ export async function startControllerGateway(
     await server.close(0);
     throw error;
   }
+  gateway.clients.start();
   complete.resolve();
 
   async function handle(frame: Uint8Array, connection: Connection<Session>, memory: ExchangeMemory) {

@@ -115,6 +115,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     // The inter-broker listener has its own limit on connections. Source: ConnectionQuotas.protectedListener.
     isExempt: (label) => listeners.size > 1 && label === interBrokerListenerOf(config),
     closed: (connection, reason, endedBy) => {
+      gateway.clients.table.disconnected(connection.data.client, context.clock.monotonicMs());
       gateway.clientMetrics?.disconnected(connection.data.client);
       gateway.redirects?.disconnected(connection.data.client);
       const { fetching } = connection.data.client;
@@ -220,6 +221,7 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
   const forRoles = advertisedEndpoints(context).filter(({ name }) => name === "RPC");
   const registration = startNodeRegistration(context, "gateway", { endpoints: [...endpoints, ...forRoles] });
   registerGauges(context, gateway);
+  gateway.clients.start();
   gateway.pipeline.start();
   if (loadMirrorAgent)
     gateway.mirrors.start(async () => (await loadMirrorAgent()).startMirrorAgent(agentHost(gateway, metrics)));

@@ -13,6 +13,7 @@ import type { Address, AdvertisePolicy, AdvertisedEndpoints } from "./advertise"
 import type { ResponseFrame, Call } from "./requests/call";
 import type { ClientMetrics } from "./client-metrics/client-metrics";
 import { gatewayClientMetrics } from "./client-metrics/gateway-client-metrics";
+import { ClientMonitor } from "./clients/client-monitor";
 import type { Cell } from "@moldau/telemetry";
 import { ClientQuotas } from "./quotas/client-quotas";
 import { CoordinatorResets } from "./handover/coordinator-resets";
@@ -42,6 +43,7 @@ export class Gateway {
   readonly nodes = new NodeDescriptions();
   /** Undefined without a receiver for clients' own metrics. */
   readonly clientMetrics: ClientMetrics | undefined;
+  readonly clients: ClientMonitor;
   readonly pipeline: PipelineMonitor;
   readonly producerTraces: ProducerTraces;
   readonly deliveries: Deliveries;
@@ -83,6 +85,7 @@ export class Gateway {
       () => this.brokersServed(),
     );
     this.shareSessions = new ShareSessions(context);
+    this.clients = new ClientMonitor(context);
     this.pipeline = new PipelineMonitor(context);
     this.producerTraces = new ProducerTraces(context);
     this.deliveries = new Deliveries(context);

@@ -31,6 +31,12 @@ export class NodeDescriptions {
   }
 }
 
+/** Whether the cluster has this node. A controller does not register, so the metadata do not list it. */
+export async function isKnownNode(nodeId: NodeId, context: RoleContext<"gateway">): Promise<boolean> {
+  if (nodeId === context.nodeId || context.observer.image.brokers.has(nodeId)) return true;
+  return (await context.activity?.nodes())?.some((node) => node.nodeId === nodeId) === true;
+}
+
 /** Asks a node for its static configuration and its logger levels. */
 export function describeNode(nodeId: NodeId, call: Call, context: RoleContext<"gateway">): Promise<DescribeNodeReply> {
   return context.peers.node(nodeId).describe({}, callContext(call, { context }, timeoutMs));

@@ -20,6 +20,7 @@ import { healthReads } from "./pages/health";
 import { mirrorReads } from "./pages/mirrors";
 import type { Readers, Writers } from "./pages/page";
 import { queueWrites } from "./pages/queues";
+import { clientReads } from "./pages/clients";
 import { scheduleReads, scheduleWrites } from "./pages/schedules";
 import { settingReads, settingWrites } from "./pages/settings";
 import { skewReads } from "./pages/skew";
@@ -52,6 +53,7 @@ const reads: Readers = {
   ...consumerReads,
   ...dependentReads,
   ...scheduleReads,
+  ...clientReads,
   ...settingReads,
   ...accountReads,
   ...schemaReads,

@@ -1,4 +1,5 @@
 export type * from "./balancer";
+export type * from "./clients";
 export type * from "./connect";
 export * from "./labels";
 export type * from "./mirrors";

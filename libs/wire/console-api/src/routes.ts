@@ -1,5 +1,6 @@
 // The routes below /console/api/.
 import type { Balancer, BalancerMoveRow } from "./balancer";
+import type { ClientFilter, ClientRow, ClientTotals } from "./clients";
 import type * as Connect from "./connect";
 import type * as Mirrors from "./mirrors";
 import type { Dependents, Pipeline, PipelineQuery } from "./pipeline";
@@ -37,6 +38,7 @@ export interface Reads {
   /** Null for a cluster without tiered storage. */
   "object-store": Route<object, View.ObjectStore | null>;
   nodes: Route<PageQuery & { role?: "broker" | "gateway"; node?: string }, Page<View.NodeRow>>;
+  clients: Route<PageQuery & ClientFilter & { sort?: string }, Page<ClientRow> & ClientTotals>;
   services: Route<PageQuery, Page<View.ServiceRow>>;
   balancer: Route<object, Balancer>;
   "balancer-moves": Route<PageQuery, Page<BalancerMoveRow>>;

@@ -5,6 +5,7 @@ export * from "./calls/job-requests";
 export * from "./calls/missing-topics";
 export * from "./capture-conflicts";
 export * from "./capture-keys";
+export * from "./clients";
 export * from "./copy-connectors";
 export * from "./commit-marks";
 export * from "./commit-requests";

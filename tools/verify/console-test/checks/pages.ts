@@ -51,6 +51,22 @@ export async function checkPages(tester: Tester, cluster: Cluster, size: Size): 
   await visit("group at work", "groups/billing", /^(caught up|[\d.]+ s)$/);
   await visit("members", "groups/billing/members", "orders: 3, 4, 5");
   await visit("rebalances", "groups/billing/rebalances", /billing-2/);
+  await visit("clients", "clients", "checkout");
+  await tester.check("topics, groups and gateways link to their clients", async () => {
+    const clientsOf = async (path: string, owner: RegExp) => {
+      await tester.open(cluster, path);
+      await page.getByRole("main").getByRole("link", { name: "Clients", exact: true }).click();
+      await tester.sees(owner);
+      await tester.settled();
+      return (await tester.rows.allInnerTexts()).join("\n");
+    };
+    assert.match(await clientsOf("topics/orders", /the clients of topic orders/), /checkout/);
+    const members = await clientsOf("groups/billing", /the clients of group billing/);
+    assert.match(members, /billing-2/);
+    assert.doesNotMatch(members, /checkout/);
+    await tester.look("clients of a group");
+    assert.match(await clientsOf("nodes/1", /the clients of gateway 1/), /User:ANONYMOUS/);
+  });
   await visit("schemas", "schemas", "shipments-value");
   await visit("schema", "schemas/payments-value", "Including tax");
   await visit("nodes", "nodes", "active controller");

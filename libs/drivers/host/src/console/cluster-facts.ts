@@ -10,6 +10,7 @@ import type { KnownNode, ProcessReport } from "@moldau/console-api";
 import { isActive, type MetadataImage } from "@moldau/metadata";
 import { type ClusterRole, noContext, type PeersOf } from "@moldau/rpc";
 import { differingSettings, type GatheredFacts, mergeFacts, type PipelineFacts } from "@moldau/health";
+import type { ActivityReport, GatewayClients } from "./cluster-activity";
 import type { FactExchange, FactSource } from "./fact-exchange";
 import { repeatAligned, type Repetition } from "@moldau/timers";
 
@@ -22,8 +23,8 @@ export interface ProcessPart {
 interface Deposit extends ProcessPart {
   /** Identifies one run of the depositing process. */
   id: string;
-  /** The load of a gateway that cannot be asked, for the console. */
-  report?: ProcessReport | undefined;
+  /** The load of a gateway that cannot be asked, for the console, and its busiest clients. */
+  report?: ActivityReport | undefined;
 }
 
 interface Surroundings {
@@ -33,6 +34,7 @@ interface Surroundings {
   image: () => MetadataImage | undefined;
   nodes(): Promise<KnownNode[]>;
   loadReport?(): Promise<ProcessReport>;
+  busiestClients?(): Promise<GatewayClients[]>;
 }
 
 /** A missing response makes the cluster's health unknown, so a busy process gets some time. */
@@ -46,7 +48,7 @@ const FRESH_MS = 4 * SERVICE_REPORT_INTERVAL_MS;
 export class ClusterFacts implements FactExchange {
   private readonly sources: FactSource[] = [];
   private readonly deposits = new BoundedMap<string, ProcessPart & { atMs: number }>(DEPOSITS_MAX);
-  private readonly reports = new BoundedMap<string, ProcessReport>(DEPOSITS_MAX);
+  private readonly reports = new BoundedMap<string, ActivityReport>(DEPOSITS_MAX);
   private clientsDueMs = 0;
   private reportedStepMs: number | undefined;
   private timer: Repetition | undefined;
@@ -94,7 +96,7 @@ export class ClusterFacts implements FactExchange {
   }
 
   /** The deposited load reports of the gateways that are still running. */
-  keptReports(): ProcessReport[] {
+  keptReports(): ActivityReport[] {
     return [...this.reports.values()].filter(({ nodeIds }) =>
       isActive(this.surroundings.image()?.brokers.get(nodeIds[0]!)),
     );
@@ -161,7 +163,7 @@ export class ClusterFacts implements FactExchange {
     }
   }
 
-  private async newLoadReport(): Promise<ProcessReport | undefined> {
+  private async newLoadReport(): Promise<ActivityReport | undefined> {
     const report = await this.surroundings.loadReport?.();
     const stepMs = report?.load.at(-1)?.atMs;
     if (stepMs === this.reportedStepMs) return undefined;
@@ -184,6 +186,7 @@ export class ClusterFacts implements FactExchange {
     if (keepers.length === 0) return;
     const report = canBeAsked ? undefined : await this.newLoadReport();
     if (!depositsAll && services.length === 0 && report === undefined) return;
+    if (depositsAll && report !== undefined) report.gateways = await this.surroundings.busiestClients?.();
     let part: ProcessPart = { nodeIds: depositsAll ? ownIds : [], facts: { services } };
     if (depositsAll && clock.monotonicMs() >= this.clientsDueMs) {
       part = await this.ownPart();

@@ -2,7 +2,7 @@ import { performance } from "node:perf_hooks";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Clock, formatAddress, type NodeId, timerMs } from "@moldau/base";
 import type { Config } from "@moldau/config";
-import type { KnownNode, ProcessReport, ReportPart } from "@moldau/console-api";
+import type { KnownNode, ReportPart } from "@moldau/console-api";
 import {
   clusterAclPolicy,
   isMarker,
@@ -15,6 +15,7 @@ import { type MetadataObserver, type RunningMetadataObserver, startMetadataObser
 import { type ClusterRole, noContext, type PeersOf } from "@moldau/rpc";
 import type { Telemetry } from "@moldau/telemetry";
 import { controllersOf } from "../parse-listeners";
+import type { ActivityReport, ClientSource, ClusterActivity } from "./cluster-activity";
 import { ClusterFacts, type ProcessPart } from "./cluster-facts";
 import { settingDigests } from "./common-settings";
 import { LoadHistory, STEP_MS } from "./load-history";
@@ -36,10 +37,12 @@ export interface ClusterViewParts {
  * A process's response. `kept` has the load reports that gateways without an RPC listener have left with this process
  * (`cluster-facts.ts`).
  */
-type OwnReport = ProcessReport & { pipeline?: ProcessPart[]; kept?: ProcessReport[] };
+type OwnReport = ActivityReport & { pipeline?: ProcessPart[]; kept?: ActivityReport[] };
 
 const RESPONSE_MS = 2_000;
 const POLL_MS = 20;
+/** A gateway without an RPC listener sends its clients unasked, so their number is limited. */
+const DEPOSITED_CLIENTS_MAX = 1_000;
 /** A shorter sampling step is joined with the next one. It would say little, and a timer may fire just before its time. */
 const STEP_MS_MIN = 1_000;
 // The ids of Kafka's SecurityProtocol.
@@ -48,10 +51,11 @@ const SASL_PLAINTEXT = 2;
 const SASL_SSL = 3;
 
 /** The cluster as one process sees it: the nodes, its own load, and the reports of the processes that it can ask. */
-export class ClusterView {
+export class ClusterView implements ClusterActivity {
   readonly facts: ClusterFacts;
   private readonly history: LoadHistory;
   private readonly ownIds: NodeId[];
+  private readonly clientSources: ClientSource[] = [];
   private controllerIds: NodeId[] = [];
   private ownObserver: RunningMetadataObserver | undefined;
   private timer: NodeJS.Timeout | undefined;
@@ -71,6 +75,7 @@ export class ClusterView {
       image: () => this.image,
       nodes: () => this.nodes(),
       loadReport: () => processReport("load", { nodeIds: ownIds, metrics, history }),
+      busiestClients: () => this.ownClients(DEPOSITED_CLIENTS_MAX),
     });
     this.facts.provide(() => processFacts({ nodeId: ownIds[0]!, metrics, history, nowMs: clock.nowMs() }));
     this.facts.provide(() => ({ settings: parts.nodes.flatMap((node) => settingDigests(node, this.image)) }));
@@ -79,6 +84,10 @@ export class ClusterView {
 
   get image(): MetadataImage | undefined {
     return (this.parts.observer() ?? this.ownObserver)?.image;
+  }
+
+  provideClients(source: ClientSource): void {
+    this.clientSources.push(source);
   }
 
   learnControllers(controllers: readonly { id: NodeId }[]): void {
@@ -104,7 +113,12 @@ export class ClusterView {
     if (deposit) this.facts.keep(deposit);
     const { metrics } = this.parts.telemetry;
     const report = await processReport(part, { nodeIds: this.ownIds, metrics, history: this.history });
-    if (part === "load") return { kept: this.facts.keptReports(), ...report };
+    const kept = this.facts.keptReports();
+    if (part === "load") return { kept: kept.map((each) => ({ ...each, gateways: undefined })), ...report };
+    if (part === "clients") {
+      const latest = kept.map((each) => ({ ...each, load: each.load.slice(-1) }));
+      return { kept: latest, gateways: await this.ownClients(), ...report };
+    }
     return part === "pipeline" ? { pipeline: await this.facts.parts(), ...report } : report;
   }
 
@@ -137,7 +151,7 @@ export class ClusterView {
   }
 
   /** Collects the reports of all processes. A node that does not respond, or whose release has no reports, is left out. */
-  async reports(part: ReportPart): Promise<ProcessReport[]> {
+  async reports(part: ReportPart | "clients"): Promise<ActivityReport[]> {
     const others = (await this.nodes()).filter(
       ({ nodeId, state }) => !this.ownIds.includes(nodeId) && state !== "fenced",
     );
@@ -153,7 +167,7 @@ export class ClusterView {
     };
     const responses = (await Promise.all([this.ownReport(part), ...others.map(ask)])).flat();
     // Several processes may keep a report of the same gateway. The newest comes last, so that it wins in the map below.
-    const lastStepMs = ({ load }: ProcessReport) => load.at(-1)?.atMs ?? 0;
+    const lastStepMs = ({ load }: ActivityReport) => load.at(-1)?.atMs ?? 0;
     const kept = responses.flatMap((each) => each.kept ?? []).sort((a, b) => lastStepMs(a) - lastStepMs(b));
     const reports = [...kept, ...responses];
     // Several nodes may share a process.
@@ -165,6 +179,10 @@ export class ClusterView {
     clearTimeout(this.timer);
     this.facts.stop();
     await this.ownObserver?.stop();
+  }
+
+  private ownClients(limit?: number) {
+    return Promise.all(this.clientSources.map((source) => source(limit)));
   }
 
   /**

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { MOLDAU_VERSION } from "@moldau/base";
-import type { ProcessReport } from "@moldau/console-api";
 import type { Metrics } from "@moldau/telemetry";
+import type { ActivityReport } from "./cluster-activity";
 import type { LoadHistory } from "./load-history";
 import { tieringReport } from "./tiering-report";
 
@@ -12,9 +12,11 @@ const READINGS_A_TURN = 5_000;
 export async function processReport(
   part: string,
   { nodeIds, metrics, history }: { nodeIds: number[]; metrics: Metrics; history: LoadHistory },
-): Promise<ProcessReport> {
+): Promise<ActivityReport> {
   const sizes = part === "topics" ? await byFirstLabel(metrics, "kafka_log_log_size", (a, b) => a + b) : [];
-  return {
+  const groups = async (names: readonly string[], combine: (a: number, b: number) => number) =>
+    (await Promise.all(names.map((name) => byFirstLabel(metrics, name, combine)))).flat();
+  const report: ActivityReport = {
     nodeIds,
     version: MOLDAU_VERSION,
     uptimeSeconds: Math.round(process.uptime()),
@@ -24,6 +26,13 @@ export async function processReport(
     topics: sizes.map(([name, sizeBytes]) => [name, { sizeBytes, ...history.ratesOf(name) }]),
     tiering: part === "topics" ? tieringReport(metrics, history) : undefined,
     groups: part === "groups" ? await byFirstLabel(metrics, "kafka_consumergroup_lag_seconds", Math.max) : [],
+  };
+  if (part !== "clients") return report;
+  return {
+    ...report,
+    load: history.samples.slice(-1),
+    groups: await groups(["kafka_consumergroup_lag_seconds", "moldau_share_group_oldest_record_age_seconds"], Math.max),
+    lags: await groups(["kafka_consumergroup_lag", "moldau_share_group_lag"], (a, b) => a + b),
   };
 }
 
@@ -42,7 +51,7 @@ async function byFirstLabel(
   return [...found];
 }
 
-function fullestDisk(metrics: Metrics): ProcessReport["disk"] {
+function fullestDisk(metrics: Metrics): ActivityReport["disk"] {
   const free = new Map([...metrics.read("moldau_log_directory_free_bytes")].map(([[path], bytes]) => [path, bytes]));
   const disks = [...metrics.read("moldau_log_directory_size_bytes")].map(([[path], sizeBytes]) => ({
     sizeBytes,

@@ -43,6 +43,7 @@ type PartitionResponse = ReturnType<typeof partitionResponse>;
 interface Item extends PartitionAppend {
   /** Undefined if the topic does not exist. */
   readonly topic: string | undefined;
+  readonly sizeBytes: number;
 }
 
 export function produce(call: Call, gateway: Gateway): Promise<ResponseFrame> {
@@ -181,16 +182,17 @@ class ProduceCall implements Delivery<ResponseFrame> {
   }
 }
 
-function countProduced(call: Call, { pipeline }: Gateway, items: readonly Item[]): void {
+function countProduced(call: Call, { pipeline, clients }: Gateway, items: readonly Item[]): void {
   const sampler = (call.client.sampler ??= new BatchSampler());
-  for (const { topic, recordCount, append, result } of items) {
+  for (const { topic, recordCount, sizeBytes, append, result } of items) {
     const { errorCode } = result!;
     // Duplicates of jobs are expected, and the batch comes again without them.
     if (errorCode === KafkaError.DUPLICATE_RESOURCE) continue;
     // A request with several batches is expensive enough to be counted exactly.
     const weight = errorCode === 0 && items.length === 1 ? sampler.weightOf(append.topicId, call.startedMs) : 1;
-    if (weight > 0 && topic !== undefined)
-      pipeline.traffic.count(call, "produce", topic, weight * recordCount, errorCode);
+    if (weight === 0 || topic === undefined) continue;
+    pipeline.traffic.count(call, "produce", topic, weight * recordCount, errorCode);
+    clients.table.countTopic(call, "produce", topic, weight * sizeBytes, errorCode);
   }
 }
 
@@ -233,7 +235,16 @@ function newItem(
   const append: AppendPartition = { topicId, partition, leaderEpoch: -1, ownerEpoch: -1, claimOffset: -1, records };
   const error = topicError ?? (records.length === 0 ? KafkaError.INVALID_RECORD : route.error);
   const result = error === undefined ? undefined : newAppendResult(append, error);
-  return { append, sequenced, leaderId, leaderEpoch, result, topic, recordCount: claimedRecordCount(records) };
+  return {
+    append,
+    sequenced,
+    leaderId,
+    leaderEpoch,
+    result,
+    topic,
+    recordCount: claimedRecordCount(records),
+    sizeBytes: records.length,
+  };
 }
 
 /** With acks=0, there is no response: closing the connection is the only way to report that records were rejected. */

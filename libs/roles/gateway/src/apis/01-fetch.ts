@@ -149,14 +149,16 @@ function topicAuthorizer(call: Call, gateway: Gateway, replicaId: NodeId): (topi
 }
 
 /** Counts each topic once, and then only those of its partitions that have records. */
-function countFetched(call: Call, { image, pipeline }: Gateway, reads: readonly PartitionRead[]): void {
+function countFetched(call: Call, { image, pipeline, clients }: Gateway, reads: readonly PartitionRead[]): void {
   let last: string | undefined;
   for (const { wanted, result } of reads) {
     const bytes = bytesOf(result!);
     if (bytes === 0 && wanted.topicName === last) continue;
     last = wanted.topicName;
     const { errorCode } = result!;
-    if (errorCode === 0 || image.topicsByName.has(last)) pipeline.traffic.count(call, "fetch", last, bytes, errorCode);
+    if (errorCode !== 0 && !image.topicsByName.has(last)) continue;
+    pipeline.traffic.count(call, "fetch", last, bytes, errorCode);
+    clients.table.countTopic(call, "fetch", last, bytes, errorCode);
   }
 }
 

@@ -32,7 +32,7 @@ import { AclOperation, aclResourceOfConfig, denialFor } from "@moldau/security";
 import { type ResponseFrame, type Call, decode } from "../requests/call";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
-import { describeNode } from "../node-descriptions";
+import { describeNode, isKnownNode } from "../node-descriptions";
 import { respondInSlices } from "../slices";
 
 type Wanted = DescribeConfigsRequest["resources"][number];
@@ -193,7 +193,7 @@ async function ofNode(
   // Accepts one spelling of an id only, so that a request cannot ask a node more than once.
   if (!/^(?:0|[1-9]\d*)$/.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
   const nodeId = Number(name);
-  if (!gateway.image.brokers.has(nodeId) && nodeId !== gateway.context.nodeId) {
+  if (!(await isKnownNode(nodeId, gateway.context))) {
     return invalid(`Unexpected broker id ${name}: no such broker is registered`);
   }
   try {

@@ -20,6 +20,7 @@ import { ConfigOperation, type ConfigOutcome, rejectedBrokerConfigs } from "../r
 import { unavailabilityOf } from "../routing/forward";
 import { forwardConfigs } from "../routing/forward-configs";
 import type { Gateway } from "../gateway";
+import { isKnownNode } from "../node-descriptions";
 
 const timeoutMs = 30_000;
 
@@ -65,7 +66,7 @@ async function alterLoggers(
   const { resourceName, configs } = resource;
   if (!/^(?:0|[1-9]\d*)$/.test(resourceName)) return invalid(`Node id must be an integer, but it is: ${resourceName}`);
   const nodeId = Number(resourceName);
-  if (!gateway.image.brokers.has(nodeId) && nodeId !== gateway.context.nodeId) {
+  if (!(await isKnownNode(nodeId, gateway.context))) {
     return invalid(`Unexpected broker id ${resourceName}: no such broker is registered`);
   }
   if (new Set(configs.map(({ name }) => name)).size < configs.length) {

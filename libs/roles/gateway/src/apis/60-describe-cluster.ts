@@ -1,6 +1,6 @@
 /**
  * DescribeCluster, versions 0–2: the brokers and the cluster id, from the image; fenced brokers on request. It also
- * carries the extension calls for nodes, the pipeline, mirrors, tenants and workloads.
+ * carries the extension calls for nodes, clients, the pipeline, mirrors, tenants and workloads.
  * KIPs: 700, 919, 1073.
  *
  * An extension call is one of Moldau's own operations. Kafka has no API for it, so its request and response travel as tagged
@@ -22,6 +22,8 @@ import { aclCheck } from "@moldau/security";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 import type { AdvertisedEndpoint } from "../advertise";
 import { clusterOperations, noOperations } from "../authorized-operations";
+import { selectClients } from "../clients/select-clients";
+import { viewerOf } from "../clients/viewer";
 import type { Gateway } from "../gateway";
 import { handleMirrorRequest } from "../mirrors/mirror-requests";
 import { visiblePipeline } from "../pipeline/visible-pipeline";
@@ -41,6 +43,7 @@ const calls = [
   extensionCall("mirror", handleMirrorRequest),
   extensionCall("tenants", handleTenantRequest),
   extensionCall("pipeline", describePipeline),
+  extensionCall("clients", listClients),
 ];
 
 /** Returns a function that authorizes and handles one extension call, or returns undefined if the request lacks its tag. */
@@ -103,6 +106,12 @@ async function describePipeline(
   const { image, access } = gateway;
   const visible = pipeline && visiblePipeline(pipeline, image, { requester: call.requester, access, wantsStages });
   return { unknownTags: visible ? [responseTag("pipeline", visible)] : [] };
+}
+
+async function listClients(call: Call, gateway: Gateway, query: CallRequest<"clients">): Promise<Fields> {
+  const gathered = await gateway.clients.gather();
+  const list = gathered && selectClients(gathered, query, viewerOf(call.requester, gateway.access, gateway.image));
+  return { unknownTags: list ? [responseTag("clients", list)] : [] };
 }
 
 function registeredNodes({ listener }: Call, { image }: Gateway): RegisteredNode[] {

@@ -190,11 +190,13 @@ function respond(
 ): ResponseFrame {
   let recordBytes = 0;
   const topics = responseTopics(call, gateway, items, ({ topicId, partition, result }, currentLeader) => {
-    if (result.sampled !== undefined) {
-      const topic = gateway.image.topicsById.get(topicId)?.name ?? "";
-      gateway.deliveries.add(call, { topic, partition, reader: session.id.groupId }, result.sampled);
-    }
-    for (const { length } of result.records) recordBytes += length;
+    const topic = gateway.image.topicsById.get(topicId)?.name;
+    if (result.sampled !== undefined)
+      gateway.deliveries.add(call, { topic: topic ?? "", partition, reader: session.id.groupId }, result.sampled);
+    let bytes = 0;
+    for (const { length } of result.records) bytes += length;
+    recordBytes += bytes;
+    if (topic !== undefined) gateway.clients.table.countTopic(call, "fetch", topic, bytes, result.errorCode);
     return {
       partitionIndex: partition,
       errorCode: result.errorCode,

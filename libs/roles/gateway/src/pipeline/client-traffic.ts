@@ -1,11 +1,11 @@
 // Finds producers and consumers from their requests. A request costs one map lookup and a few additions for each
 // topic, because its connection remembers the client's entry. There is no timer: rates use the requests' start times.
 import type { ClientFlow } from "@moldau/host";
+import { shortened } from "../clients/shortened";
 
 type Direction = ClientFlow["direction"];
 
 export const FLOWS_MAX = 10_000;
-const CLIENT_ID_LENGTH_MAX = 200;
 const WINDOW_MS = 10_000;
 /** How long an idle flow is kept. A producer may write rarely, but a consumer fetches all the time. */
 const KEEP_MS = { produce: 3_600_000, fetch: WINDOW_MS };
@@ -154,11 +154,4 @@ export class ClientTraffic {
 
 function secondOf(ms: number): number {
   return (ms / 1000) | 0;
-}
-
-/** Copies the start of a long id, because a slice would keep the whole string in memory. */
-function shortened(clientId: string): string {
-  return clientId.length <= CLIENT_ID_LENGTH_MAX
-    ? clientId
-    : clientId.slice(0, CLIENT_ID_LENGTH_MAX).split("").join("");
 }

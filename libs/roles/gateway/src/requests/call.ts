@@ -16,6 +16,7 @@ import type { CallContext } from "@moldau/rpc";
 import type { Requester } from "@moldau/security";
 import type { Span } from "@moldau/telemetry";
 import type { AdvertisedEndpoint, AdvertisedEndpoints } from "../advertise";
+import type { TrackedConnection } from "../clients/client-table";
 import type { BatchSampler } from "../pipeline/batch-sampler";
 import type { TrafficEntry } from "../pipeline/client-traffic";
 import type { AppendOrder } from "../routing/append-order";
@@ -76,6 +77,8 @@ export interface Call extends Hops {
   requestedWaitMs: number;
   /** The error codes of the response, set when it is encoded or relayed. */
   errors?: ErrorCounts | undefined;
+  /** The group of a request that is forwarded to the coordinator of one group. */
+  groupId?: string | undefined;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The memory of the request and its response; see `ExchangeMemory`. */
@@ -105,7 +108,7 @@ export type Request = Pick<
 >;
 
 /** The program at the other end of a connection. */
-export interface ClientInformation {
+export interface ClientInformation extends TrackedConnection {
   readonly port: number;
   /** The address as Node writes it; `Requester.host` is the form that ACLs use. */
   readonly address?: string;

@@ -7,6 +7,8 @@ export interface Channel {
   readonly protocol?: string | undefined;
   /** Stops reading requests for this long; responses are still sent. */
   mute(ms: number): void;
+  /** The sum of the pauses that `mute` has imposed. */
+  readonly mutedMs?: number;
   /** Closes the connection between two requests. */
   leave?(reason: string): void;
   /** See `Connection`. */

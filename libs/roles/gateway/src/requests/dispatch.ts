@@ -156,6 +156,7 @@ function openCall(
     lastEndedHop: undefined,
     requestedWaitMs: 0,
     errors: undefined,
+    groupId: undefined,
     memory: origin.memory,
     channel: origin.channel,
     workMs: 0,
@@ -189,6 +190,9 @@ function finish(
   const answeredMs = gateway.clock.monotonicMs();
   metrics.answered(call.apiKey, call.version, answeredMs - call.startedMs);
   metrics.countErrors(call.apiKey, call.errors);
+  let responseBytes = 0;
+  if (response !== null) for (const piece of response) responseBytes += piece.length;
+  gateway.clients.table.count(call, call.body.length, responseBytes, answeredMs);
   recordAnswered(call, gateway, metrics, response, answeredMs);
   return response;
 }
@@ -203,6 +207,7 @@ function fail(
 ): Promise<never> {
   if (call !== undefined) {
     metrics.countErrors(call.apiKey, call.errors);
+    gateway.clients.table.count(call, call.body.length, 0, gateway.clock.monotonicMs());
     if (error instanceof CloseConnection) metrics.closing(error.reason);
     recordClosed(call, gateway, metrics, error);
   }

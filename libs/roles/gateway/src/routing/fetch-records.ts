@@ -117,7 +117,7 @@ function cacheRouteOf(
   });
 }
 
-function takeCached(call: Call, { subscriptions: { metrics }, pipeline }: Gateway, response: CachedResponse) {
+function takeCached(call: Call, { subscriptions: { metrics }, pipeline, clients }: Gateway, response: CachedResponse) {
   const { reads, sizeBytes, savedBytes, hasMissed, release } = response;
   call.memory.lend(release);
   if (!hasMissed) metrics.subscribedFetches.value++;
@@ -125,7 +125,10 @@ function takeCached(call: Call, { subscriptions: { metrics }, pipeline }: Gatewa
   metrics.servedBytes.value += sizeBytes;
   metrics.savedBytes.value += savedBytes;
   // The cache returns only the topics that have changed.
-  for (const topic of call.client.fetching!.topics) pipeline.traffic.count(call, "fetch", topic, 0, KafkaError.NONE);
+  for (const topic of call.client.fetching!.topics) {
+    pipeline.traffic.count(call, "fetch", topic, 0, KafkaError.NONE);
+    clients.table.countTopic(call, "fetch", topic, 0, KafkaError.NONE);
+  }
   return reads;
 }
 

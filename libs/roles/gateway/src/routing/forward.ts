@@ -63,6 +63,7 @@ export function kafkaCall(call: Call, body: Uint8Array = call.body, version: num
 
 /** A request of one group. It says whether a mirror holds the group, because the coordinator may not know that yet. */
 export function groupCall(call: Call, { image }: Gateway, groupId: string, body?: Uint8Array): KafkaCall {
+  call.groupId = groupId;
   const request = kafkaCall(call, body);
   if (isGroupHeld(image, groupId)) request.groupHeldAtOffset = image.offset;
   return request;

@@ -10,6 +10,22 @@ const validateOnly = { validateOnly: 1 } as const;
 /** The index of the argument that holds a call's options, and their names. The compiler reports a missing name. */
 const calls: { [Call in keyof Admin]?: [index: number, names: Record<keyof OptionsOf<Call>, 1>] } = {
   describePipeline: [0, { stages: 1 }],
+  listClients: [
+    0,
+    {
+      search: 1,
+      principal: 1,
+      clientId: 1,
+      address: 1,
+      gateway: 1,
+      topic: 1,
+      group: 1,
+      sort: 1,
+      offset: 1,
+      limit: 1,
+      activity: 1,
+    },
+  ],
   describeWorkloads: [0, { withIncidents: 1 }],
   createTopic: [
     0,

@@ -3,6 +3,7 @@ import type { Admin, ConfigEntry } from "../api";
 import { calls } from "../calls";
 import { check } from "../client-error";
 import type { Cluster } from "../cluster";
+import { describeQuorum } from "./cluster-info";
 import { registeredNodes } from "./describe-nodes";
 import { emitPolicyWarnings, policyTags } from "./policies";
 
@@ -100,11 +101,14 @@ function callOwner<T>(cluster: Cluster, resource: Resource, work: (ask: Cluster[
   );
 }
 
-/** Metadata does not list Moldau's coordinators and gateways. Any gateway handles the requests for their configuration. */
+/** Metadata does not list Moldau's controllers, coordinators and gateways. Any gateway handles the requests for their configuration. */
 async function isReachedThroughGateways(cluster: Cluster, nodeId: number): Promise<boolean> {
   if (cluster.nodes().some((node) => node.nodeId === nodeId)) return false;
-  const node = (await registeredNodes(cluster))?.find((each) => each.nodeId === nodeId);
-  return node !== undefined && !node.roles.includes("broker");
+  const nodes = await registeredNodes(cluster);
+  if (nodes === undefined) return false;
+  const node = nodes.find((each) => each.nodeId === nodeId);
+  if (node !== undefined) return !node.roles.includes("broker");
+  return (await describeQuorum(cluster))?.voters.some(({ id }) => id === nodeId) === true;
 }
 
 function wireResource({ type, name }: Resource): { resourceType: number; resourceName: string } {

@@ -30,7 +30,7 @@ import { listConfigResources } from "./list-config-resources";
 import { listOffsets } from "./list-offsets";
 import { alterReplicaLogDirs, describeLogDirs } from "./log-dirs";
 import { offsetsFor } from "./offsets-for";
-import { changeWorkload, describePipeline, describeWorkloads, reportService } from "./pipeline";
+import { changeWorkload, describePipeline, describeWorkloads, listClients, reportService } from "./pipeline";
 import { readRecords } from "./read-records";
 import { recordTimestamps } from "./record-timestamps";
 import { removeGroupMember } from "./remove-group-member";
@@ -75,6 +75,7 @@ export function adminOf(cluster: Cluster): Admin {
     describeCluster: () => describeCluster(cluster),
     describeNodes: () => describeNodes(cluster),
     describePipeline: (options) => describePipeline(cluster, options),
+    listClients: (query) => listClients(cluster, query),
     reportService: (report) => reportService(cluster, report),
     describeWorkloads: (options) => describeWorkloads(cluster, options),
     changeWorkload: (change) => changeWorkload(cluster, change),

@@ -3,6 +3,8 @@ import {
   type CallName,
   type CallRequest,
   type CallResponse,
+  type ClientList,
+  type ClientQuery,
   type PipelineDescription,
   type ServiceReport,
   type WorkloadChange,
@@ -19,6 +21,10 @@ export function describePipeline(
   { stages = false }: { stages?: boolean } = {},
 ): Promise<PipelineDescription | undefined> {
   return exchange(cluster, "pipeline", { stages });
+}
+
+export function listClients(cluster: Cluster, query: ClientQuery = {}): Promise<ClientList | undefined> {
+  return exchange(cluster, "clients", query);
 }
 
 export async function reportService(cluster: Cluster, report: ServiceReport): Promise<boolean> {

@@ -2,6 +2,8 @@
 import type { LogTruncation } from "./events";
 import type {
   BalancerStatus,
+  ClientList,
+  ClientQuery,
   DecommissionResult,
   MirrorRequest,
   MirrorResponse,
@@ -188,6 +190,11 @@ export interface Admin extends TenantAdmin, SecurityAdmin, ShareGroupAdmin, Sche
    * follow the caller's ACLs. Undefined if the cluster lacks this call, as Apache Kafka does.
    */
   describePipeline(options?: { stages?: boolean }): Promise<PipelineDescription | undefined>;
+  /**
+   * The clients of all gateways, with their groups, topics and rates. Without Describe on the cluster, only those of the
+   * caller's principal are listed. Undefined if the cluster lacks this call, as Apache Kafka does.
+   */
+  listClients(query?: ClientQuery): Promise<ClientList | undefined>;
   /** Moldau's HTTP services report their state with this call. False if the cluster does not support reports. */
   reportService(report: ServiceReport): Promise<boolean>;
   /**

@@ -217,6 +217,7 @@ export function GroupPage({ group, tab }: { group: string; tab: string | undefin
     <>
       <Heading above="Groups" title={group}>
         <div class="buttons">
+          <a href={href(["clients"], { group })}>Clients</a>
           {loaded.data?.queue && <PauseOrResume queue={loaded.data} />}
           {deadLetters && <ReplayButton topic={deadLetters.topic} group={group} />}
           {loaded.data && <ResetOffsets group={loaded.data} />}

@@ -91,7 +91,13 @@ function Gateways() {
         columns={[
           nodeList.columns[0]!,
           { title: "Pool", cell: ({ pool }) => pool ?? "(default)" },
-          { title: "Connections", look: "number", cell: ({ clients }) => count(clients?.connections) },
+          {
+            title: "Connections",
+            look: "number",
+            cell: ({ nodeId, clients }) => (
+              <a href={href(["clients"], { gateway: nodeId })}>{count(clients?.connections)}</a>
+            ),
+          },
           { title: "In", look: "number", cell: ({ clients }) => byteRate(clients?.bytesIn) },
           { title: "Out", look: "number", cell: ({ clients }) => byteRate(clients?.bytesOut) },
           { title: "Cache hits", look: "number", cell: ({ clients }) => percent(clients?.cache?.hits) },
@@ -135,7 +141,12 @@ export function NodePage({ id }: { id: string }) {
   return (
     <>
       <Heading above="Nodes" title={node?.name ?? `Node ${id}`} note={node && noteOf(node)}>
-        {node && <Badge tone={tones[node.state]}>{node.state}</Badge>}
+        {node && (
+          <div class="buttons">
+            {node.roles.includes("gateway") && <a href={href(["clients"], { gateway: id })}>Clients</a>}
+            <Badge tone={tones[node.state]}>{node.state}</Badge>
+          </div>
+        )}
       </Heading>
       <LoadCharts node={Number(id)} />
       {node?.roles.includes("broker") && node.state === "up" && <Configs type="broker" name={id} />}

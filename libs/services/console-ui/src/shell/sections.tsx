@@ -1,6 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { AccessPage } from "../pages/access";
 import { BalancerPage } from "../pages/balancer";
+import { ClientsPage } from "../pages/clients";
 import { ConfigurationPage } from "../pages/configs";
 import { ConnectorsSection } from "../pages/connect/connectors";
 import { GroupPage, GroupsPage } from "../pages/groups";
@@ -48,6 +49,13 @@ export const sections: readonly Section[] = [
     key: "g",
     icon: "M8 3.5a3 3 0 100 6 3 3 0 000-6M2.5 16.5c0-5.5 11-5.5 11 0M13.5 4a3 3 0 010 5M15.5 12.5q2 1 2 4",
     page: (name, tab) => (name ? <GroupPage group={name} tab={tab} /> : <GroupsPage />),
+  },
+  {
+    path: "clients",
+    title: "Clients",
+    key: "k",
+    icon: "M4 4.5h12v8H4zM2 15.5h16",
+    page: () => <ClientsPage />,
   },
   {
     path: "schedules",

@@ -20,7 +20,7 @@ export class UserContext {
   readonly client: ClientOptions;
   readonly admin: Admin;
   /** This client has its own connection, because a request that waits for a lost process delays those after it. */
-  readonly pipelineAdmin: Pick<Admin, "describePipeline" | "close">;
+  readonly pipelineAdmin: Pick<Admin, "describePipeline" | "listClients" | "close">;
   readonly registry: RegistryClient | undefined;
   readonly sql: ServiceClient;
   readonly connect: ServiceClient;

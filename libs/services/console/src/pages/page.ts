@@ -39,9 +39,15 @@ export function filtered<Row>(input: unknown, all: readonly Row[], textsOf: (row
   return wanted === "" ? all : all.filter((row) => comparable(joined(textsOf(row))).includes(wanted));
 }
 
+/** The page that the request asks for. */
+export function placeOf(input: unknown): { size: number; page: number } {
+  const { size = 25, page = 1 } = validateInput(pageInput, input);
+  return { size, page };
+}
+
 /** Filters a sorted list and returns one page of it. A page beyond the end is the last one, since lists shrink. */
 export function pageOf<Row>(input: unknown, all: readonly Row[], textsOf: (row: Row) => Texts): Page<Row> {
-  const { size = 25, page: requested = 1 } = validateInput(pageInput, input);
+  const { size, page: requested } = placeOf(input);
   const rows = filtered(input, all, textsOf);
   const page = Math.min(requested, Math.ceil(rows.length / size) || 1);
   return { rows: rows.slice((page - 1) * size, page * size), total: rows.length, page, size };

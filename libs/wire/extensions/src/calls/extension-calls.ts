@@ -16,6 +16,7 @@
  * messages are not calls: they have tags from 10,000 on in `libs/wire/protocol/schema`.
  */
 import type { BalancerStatus, DecommissionRequest, DecommissionResult } from "../balancer-status";
+import { type ClientList, type ClientQuery, clientQueryProblem } from "../clients";
 import type { MirrorRequest, MirrorResponse } from "../mirrors";
 import type { PipelineDescription, ServiceReport } from "../pipeline";
 import { isRebalanceSummary, type RebalanceSummary } from "../rebalance-summary";
@@ -165,6 +166,18 @@ export const extensionCalls = {
       const described = value as PipelineDescription | null;
       return Array.isArray(described?.findings) ? described : undefined;
     },
+  }),
+  /** The clients of all gateways. Without Describe on the cluster, the caller sees those of its own principal. */
+  clients: call<ClientQuery, ClientList>({
+    carriers: ["DescribeCluster"],
+    tag: 77_141,
+    bytesMax: 8 * KIB,
+    read(value) {
+      const problem = clientQueryProblem(value);
+      return problem === undefined ? { request: value as ClientQuery } : { problem };
+    },
+    permission: () => "filtered",
+    readResponse: (value) => (Array.isArray((value as ClientList | null)?.clients) ? (value as ClientList) : undefined),
   }),
   /** The state of one process of an HTTP service. */
   serviceReport: call<ServiceReport, true>({

@@ -6,6 +6,7 @@ import { type CallName, type CallRequest, type CallResponse, extensionCalls } fr
 import { callTag, readResponseTag, receiveCall, responseTag, type TaggedField } from "@moldau/protocol";
 import type { NameMapping } from "../name-mapping";
 import { outsideTenant, type Scope } from "./api-rule";
+import { fullClientQuery, localClients } from "./clients";
 import { fullServiceReport, fullWorkloadRequest, localPipeline, localWorkloads } from "./workloads";
 
 /**
@@ -64,6 +65,7 @@ export const callRules: { [Name in CallName]?: CallRule<Name> } = {
   },
   nodes: "ignored",
   pipeline: { request: withoutCluster, response: localPipeline },
+  clients: { request: fullClientQuery, response: localClients },
   serviceReport: { request: fullServiceReport },
   workloads: { request: fullWorkloadRequest, response: localWorkloads },
   mirror: {

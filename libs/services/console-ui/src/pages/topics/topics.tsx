@@ -117,6 +117,7 @@ export function TopicPage({ topic, tab }: { topic: string; tab: string | undefin
         {data && (
           <div class="buttons">
             <Trouble {...data} />
+            <a href={href(["clients"], { topic })}>Clients</a>
             <a href={href(["traces"], { topic })}>Traces</a>
             <a href={href(["pipeline"], { topic })}>Pipeline</a>
             <TopicChanges topic={data} />

@@ -78,7 +78,7 @@ export interface AlterLoggersReply {
 }
 
 export interface ReportRequest {
-  /** What to include: "load", "topics", "groups" or "pipeline". */
+  /** What to include: "load", "topics", "groups", "clients" or "pipeline". */
   part: string;
   /** Facts of a gateway in JSON, which the node keeps and adds to its part "pipeline". */
   deposit?: string | undefined;
