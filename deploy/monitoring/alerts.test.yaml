@@ -229,8 +229,8 @@ tests:
   - name: MoldauEventLoopBusy
     interval: 1m
     input_series:
-      - series: 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{job="moldau",instance="a:9644"}'
-        values: 0.2x9 0.05x20
+      - series: 'moldau_event_loop_utilization{job="moldau",instance="a:9644"}'
+        values: 0.8x9 0.95x20
     alert_rule_test:
       - alertname: MoldauEventLoopBusy
         eval_time: 14m
@@ -243,8 +243,31 @@ tests:
               job: moldau
               instance: a:9644
             exp_annotations:
-              summary: "a:9644 is idle for only 5% of the time"
+              summary: "a:9644 is busy for 95% of the time"
               runbook_url: "docs/operations/troubleshooting.md#moldaueventloopbusy"
+  - name: MoldauRequestsFailing
+    interval: 1m
+    input_series:
+      - series: 'kafka_network_requestmetrics_errors_total{job="moldau",instance="a:9644",request="Produce",error="NONE"}'
+        values: 0+600x30
+      - series: 'kafka_network_requestmetrics_errors_total{job="moldau",instance="a:9644",request="Produce",error="DUPLICATE_RESOURCE"}'
+        values: 0+300x30
+      - series: 'kafka_network_requestmetrics_errors_total{job="moldau",instance="a:9644",request="Produce",error="NOT_ENOUGH_REPLICAS"}'
+        values: 0x9 0+100x20
+    alert_rule_test:
+      - alertname: MoldauRequestsFailing
+        eval_time: 14m
+      - alertname: MoldauRequestsFailing
+        eval_time: 18m
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              check: gateways
+              job: moldau
+              instance: a:9644
+            exp_annotations:
+              summary: "10% of the writes and reads at a:9644 fail"
+              runbook_url: "docs/operations/troubleshooting.md#moldaurequestsfailing"
   - name: MoldauConsumerBehind
     interval: 1m
     input_series:

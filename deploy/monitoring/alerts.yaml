@@ -166,14 +166,29 @@ groups:
           summary: "Another cluster owns the bucket, so this cluster uploads nothing"
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaubucketfenced"
       - alert: MoldauEventLoopBusy
-        expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.1
+        expr: moldau_event_loop_utilization > 0.9
         for: 5m
         labels:
           severity: warning
           check: processes
         annotations:
-          summary: "{{ $labels.instance }} is idle for only {{ $value | humanizePercentage }} of the time"
+          summary: "{{ $labels.instance }} is busy for {{ $value | humanizePercentage }} of the time"
           runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaueventloopbusy"
+      - alert: MoldauRequestsFailing
+        # Duplicates of jobs are expected, and a tenant at its limit is no fault of the cluster.
+        expr: |
+          sum by (job, namespace, strimzi_io_cluster, instance) (
+            rate(kafka_network_requestmetrics_errors_total{job=~"moldau.*", request=~"Produce|Fetch", error!~"NONE|DUPLICATE_RESOURCE|POLICY_VIOLATION"}[2m])
+          ) / sum by (job, namespace, strimzi_io_cluster, instance) (
+            rate(kafka_network_requestmetrics_errors_total{request=~"Produce|Fetch"}[2m])
+          ) > 0.05
+        for: 5m
+        labels:
+          severity: warning
+          check: gateways
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the writes and reads at {{ $labels.instance }} fail"
+          runbook_url: "{{ $externalLabels.moldau_repository }}docs/operations/troubleshooting.md#moldaurequestsfailing"
       - alert: MoldauConsumerBehind
         # A consumer that starts at the end of a quiet partition has nothing to commit, so without a committed offset
         # the lag counts only while records arrive. A new group that begins with old records gets 5 more minutes.

@@ -90,10 +90,10 @@ const cluster: Dashboard = {
     Processes: [
       {
         title: "Busy event loops",
-        help: "A process can do no more at 100 %. More gateways, brokers or coordinators share the work.",
+        help: "A process can do no more at 100 %. More gateways, brokers or coordinators share the work. An autoscaler of gateways should follow this figure.",
         unit: "percentunit",
         queries: {
-          [PROCESS]: `1 - kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent{${CLUSTER}}`,
+          [PROCESS]: `moldau_event_loop_utilization{${CLUSTER}}`,
         },
         max: 1,
       },
@@ -174,7 +174,9 @@ const topicsAndGroups: Dashboard = {
         title: "Completed rebalances",
         unit: "ops",
         queries: {
-          [PROCESS]: `rate(kafka_server_group_coordinator_metrics_group_completed_rebalance_count{${CLUSTER}}${RATE})`,
+          [PROCESS]: ["group_completed", "consumer_group", "share_group", "streams_group"]
+            .map((kind) => `rate(kafka_server_group_coordinator_metrics_${kind}_rebalance_count{${CLUSTER}}${RATE})`)
+            .join(" + "),
         },
       },
     ],
@@ -199,6 +201,37 @@ const topicsAndGroups: Dashboard = {
         unit: "bytes",
         queries: { "{{topic}}": `topk(10, sum by (topic) (kafka_log_log_size{${CLUSTER},topic=~"$topic"}))` },
       },
+    ],
+  },
+};
+
+const busiestClients = (title: string, unit: string, metric: string) => ({
+  title,
+  unit,
+  queries: { "{{client_id}} {{principal}}": `topk(10, sum by (principal, client_id) (${metric}{${CLUSTER}}))` },
+});
+
+const clients: Dashboard = {
+  uid: "moldau-clients",
+  title: "Moldau: clients and requests",
+  choices: clusterChoices("moldau_client_request_rate"),
+  rows: {
+    "The busiest clients; moldau client list has all": [
+      busiestClients("Bytes of requests", "Bps", "moldau_client_bytes_in_rate"),
+      busiestClients("Bytes of responses", "Bps", "moldau_client_bytes_out_rate"),
+      busiestClients("Requests", "reqps", "moldau_client_request_rate"),
+      busiestClients("Throttling in each second", "ms", "moldau_client_throttle_rate"),
+    ],
+    Errors: [
+      {
+        title: "Errors by request",
+        help: "Each partition of a response counts.",
+        unit: "ops",
+        queries: {
+          "{{request}} {{error}}": `topk(10, sum by (request, error) (rate(kafka_network_requestmetrics_errors_total{${CLUSTER},error!="NONE"}${RATE})))`,
+        },
+      },
+      busiestClients("Responses with an error, by client", "reqps", "moldau_client_error_rate"),
     ],
   },
 };
@@ -316,6 +349,7 @@ const mirrors: Dashboard = {
 /** By file name. */
 export const dashboards: Readonly<Record<string, Dashboard>> = {
   "cluster.json": cluster,
+  "clients.json": clients,
   "topics-and-groups.json": topicsAndGroups,
   "tiered-storage.json": tieredStorage,
   "mirrors.json": mirrors,

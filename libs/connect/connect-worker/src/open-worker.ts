@@ -36,6 +36,7 @@ export interface OpenOptions extends WorkerConfig, Pick<WorkerSettings, "url" | 
 
 export interface OpenWorker {
   readonly handle: Handler;
+  readonly renderMetrics: () => Promise<string>;
   /** Rejects when the worker cannot continue. */
   readonly failed: Promise<never>;
   /** Resolves when the worker has joined its group. */
@@ -104,6 +105,7 @@ export async function openWorker(options: OpenOptions): Promise<OpenWorker> {
     group.changed.notify();
   });
   return {
+    renderMetrics: () => metrics.registry.render(),
     handle: createHandler({
       routes: [
         ...probes,

@@ -99,7 +99,14 @@ function imageIn(world: World): MetadataImage {
 function pipelineIn(world: World): HealthFacts["pipeline"] {
   const { missing = [], settings = [], groups, services, lostJobs } = world;
   const image = imageIn(world);
-  const process = { nodeId: 1, certificates: [], maxOf: () => 0, hadUncleanElection: false, busyShareMin: 0 };
+  const process = {
+    nodeId: 1,
+    certificates: [],
+    maxOf: () => 0,
+    hadUncleanElection: false,
+    busyShareMin: 0,
+    failedShareMin: 0,
+  };
   const own = [...processFindings({ ...process, ...world.process }), ...differingSettings(settings)];
   const facts = { missing, ...mergeFacts([{ groups, services, lostJobs, findings: own }]) };
   const { findings, stages, troubled, counts } = examinePipeline(facts, image, { uptimeMs: 1e6, nowMs: 1e6 });
@@ -263,6 +270,7 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
   "node-unresponsive": [missing("no response"), { missing: [] }],
   "node-unreported": [missing("no listener"), { missing: [] }],
   "event-loop-busy": [{ process: { busyShareMin: 0.95 } }, { process: { busyShareMin: 0.5 } }],
+  "requests-failing": [{ process: { failedShareMin: 0.2 } }, { process: { failedShareMin: 0.01 } }],
   "series-omitted": [metric("moldau_metric_series_omitted", 7), metric("moldau_metric_series_omitted", 0)],
   "settings-differ": [
     {

@@ -1,11 +1,9 @@
-import { createRequire } from "node:module";
 import { within } from "@moldau/timers";
-import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type { Logger } from "pino";
 import { Delivery } from "./collector";
-import { openGrpcTransport } from "./otlp-grpc-transport";
 import { exportMetricsRequest } from "./otlp-metrics";
-import { openOtlpTransport, type OtlpTransport } from "./otlp-transport";
+import { openMetricsTransport } from "./otlp-metrics-transport";
+import type { OtlpTransport } from "./otlp-transport";
 import type { ClientMetricsReceiver, Metrics } from "./telemetry";
 
 export interface ClientMetricsReceiverOptions {
@@ -37,7 +35,7 @@ export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions
   const { url, log, metrics } = options;
   const counter = ["moldau_client_metrics_reports_total", "Metrics reports of clients, by outcome"] as const;
   const delivery = new Delivery({ what: "clients' metrics", url, log, metrics, counter });
-  const transport = options.transport ?? openTransport(options);
+  const transport = options.transport ?? openMetricsTransport(url, options.usesGrpc === true);
   const post = (body: Uint8Array) => transport.whenAllowed()?.then(() => transport.send(body)) ?? transport.send(body);
   const waiting: Uint8Array[] = [];
   let waitingBytes = 0;
@@ -75,17 +73,4 @@ export function startClientMetricsReceiver(options: ClientMetricsReceiverOptions
       transport.close();
     },
   };
-}
-
-/** Reports arrive as protobuf, and are passed on as such. */
-function openTransport({ url, usesGrpc }: ClientMetricsReceiverOptions): OtlpTransport<Uint8Array> {
-  const load = createRequire(__filename);
-  const { ProtobufMetricsSerializer } = load("@opentelemetry/otlp-transformer") as typeof Transformer;
-  return (usesGrpc ? openGrpcTransport : openOtlpTransport)<Uint8Array>({
-    signal: "metrics",
-    url,
-    contentType: "application/x-protobuf",
-    serialize: (request) => request,
-    deserialize: (response) => ProtobufMetricsSerializer.deserializeResponse(response),
-  });
 }

@@ -3,9 +3,10 @@ import type { Logger } from "pino";
 import { startClientMetricsReceiver } from "./client-metrics-receiver";
 import { createLogger, openLogging } from "./logging";
 import { createMetrics } from "./metrics";
+import { startMetricsPush } from "./metrics-push";
 import { OtelVariables } from "./otel-variables";
 import { logSdkMessages } from "./otlp-transport";
-import type { Telemetry } from "./telemetry";
+import type { Metrics, Telemetry } from "./telemetry";
 import { noTracing, startTracing, traceSettingsOf } from "./tracing";
 
 export interface TelemetryOptions {
@@ -29,7 +30,9 @@ export interface TelemetryOptions {
 export interface OwnedTelemetry extends Telemetry {
   /** Reopens the log file after it was renamed; does nothing if there is no file. */
   reopenLog(): void;
-  /** Sends the remaining traces and client metrics, for at most a second. */
+  /** Adds a registry to those that are pushed over OTLP. Absent if nothing is pushed. */
+  alsoPush?: ((metrics: Pick<Metrics, "render">) => void) | undefined;
+  /** Sends the remaining traces and metrics, for at most a second. */
   shutdown(): Promise<void>;
 }
 
@@ -55,19 +58,23 @@ export function createTelemetry(options: TelemetryOptions): OwnedTelemetry {
   const variables = new OtelVariables(process.env, (message) => log.warn(message));
   const url = variables.exportUrl("traces", otlpEndpoint);
   const metricsUrl = variables.exportUrl("metrics", otlpEndpoint);
-  if (url !== "" || metricsUrl !== "") logSdkMessages(log, variables);
+  const pushUrl = variables.pushUrl(otlpEndpoint);
+  if (url !== "" || metricsUrl !== "" || pushUrl !== "") logSdkMessages(log, variables);
   if (url !== "") variables.reportUnsupported();
   const usesGrpc = metricsUrl !== "" && variables.protocol("metrics", metricsUrl) === "grpc";
   const tracing = startTracing({ service, nodeId, instance, url, log, metrics, variables, ...traceSettingsOf(config) });
   const clientMetrics =
     metricsUrl === "" ? undefined : startClientMetricsReceiver({ url: metricsUrl, usesGrpc, metrics, log });
+  const push =
+    pushUrl === "" ? undefined : startMetricsPush({ service, nodeId, instance, url: pushUrl, metrics, log, variables });
   return {
     log,
     reopenLog,
+    alsoPush: push?.add,
     metrics,
     tracing,
     clientMetrics,
-    shutdown: async () => void (await Promise.all([tracing.shutdown(), clientMetrics?.shutdown()])),
+    shutdown: async () => void (await Promise.all([tracing.shutdown(), clientMetrics?.shutdown(), push?.shutdown()])),
   };
 }
 

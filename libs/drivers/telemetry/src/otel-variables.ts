@@ -9,6 +9,7 @@ export type Signal = "traces" | "metrics";
 
 const PROTOCOLS = ["http/json", "http/protobuf", "grpc"] as const;
 const HTTP_PORT = "4318";
+const GRPC_PORT = "4317";
 
 export class OtelVariables {
   readonly #reported = new Set<string>();
@@ -72,8 +73,21 @@ export class OtelVariables {
     const name = `OTEL_${signal.toUpperCase()}_EXPORTER`;
     const exporters = this.list(name) ?? [];
     if (exporters.includes("none")) return false;
-    if (exporters.some((each) => each !== "otlp")) this.ignore(name, "the supported values are otlp, none");
+    // Prometheus' format is always served, on the admin port.
+    const known = signal === "metrics" ? ["otlp", "prometheus"] : ["otlp"];
+    if (exporters.some((each) => !known.includes(each)))
+      this.ignore(name, `the supported values are ${known.join(", ")}, none`);
     return true;
+  }
+
+  /**
+   * Where a process pushes its own metrics; empty for nowhere. An endpoint alone is not enough: many receivers accept only
+   * traces, and a process that is also scraped would be counted twice.
+   */
+  pushUrl(endpoint: string): string {
+    if (this.list("OTEL_METRICS_EXPORTER")?.includes("otlp") !== true) return "";
+    const port = this.#chosenProtocol("metrics")[1] === "grpc" ? GRPC_PORT : HTTP_PORT;
+    return this.exportUrl("metrics", endpoint || `http://localhost:${port}`);
   }
 
   /**

@@ -76,8 +76,8 @@ export function startSpanExport(options: SpanExportOptions): SpanExport {
  * OTEL_RESOURCE_ATTRIBUTES and OTEL_SERVICE_NAME override the attributes of the process. The SDK's process detector is left out: it
  * exports the command line, which may contain secrets.
  */
-function detectResource(
-  { service, nodeId, instance }: SpanExportOptions,
+export function detectResource(
+  { service, nodeId, instance }: Pick<SpanExportOptions, "service" | "nodeId" | "instance">,
   variables: OtelVariables,
 ): Resources.Resource {
   const resources = load("@opentelemetry/resources") as typeof Resources;

@@ -1,7 +1,6 @@
 import type { Metrics } from "@moldau/telemetry";
 import type { HostedPartition } from "./partitions/hosted-partition";
 import type { Partitions } from "./partitions/partitions";
-import type { ReadWait } from "./partitions/read-wait";
 import type { ReplicaFetchers } from "./replication/replica-fetchers";
 import { sharedGauges } from "./shared-gauges";
 
@@ -81,18 +80,18 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
   );
   metrics.gauge(
     "kafka_server_delayedoperationpurgatory_purgatorysize",
-    "Produce and Fetch requests that are waiting to complete.",
+    "Waiting Produce and Fetch requests, one for each of their partitions.",
     ["delayedOperation"],
     () => {
       let appends = 0;
-      const reads = new Set<ReadWait>();
+      let reads = 0;
       for (const hosted of all()) {
         appends += hosted.waitingAppends;
-        for (const wait of hosted.readWaits.all()) reads.add(wait);
+        reads += new Set(hosted.readWaits.all()).size;
       }
       return [
         [["Produce"], appends],
-        [["Fetch"], reads.size],
+        [["Fetch"], reads],
       ];
     },
   );
@@ -123,13 +122,16 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
     "Log start offset on the leader.",
     onLeader((hosted) => hosted.logStartOffset),
   );
-  for (const name of ["kafka_topic_partition_replicas", "kafka_cluster_partition_replicascount"]) {
-    perPartition(
-      name,
-      "Replicas of the partition.",
-      onLeader(({ replica }) => replica.replicas.length),
-    );
-  }
+  perPartition(
+    "kafka_topic_partition_replicas",
+    "Replicas of the partition.",
+    onLeader(({ replica }) => replica.replicas.length),
+  );
+  perPartition(
+    "kafka_cluster_partition_replicascount",
+    "Replicas of the partition, without those that a reassignment adds.",
+    onLeader(({ replica }) => replica.replicationFactor),
+  );
   perPartition(
     "kafka_topic_partition_in_sync_replica",
     "Replicas in the ISR.",

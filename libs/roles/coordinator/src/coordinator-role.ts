@@ -150,7 +150,7 @@ function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
   const image = () => observer.image;
   const base: ShardsBase = { nodeId, peers, log, image, nowMs, monotonicMs: () => clock.monotonicMs() };
   // The metrics read the shards, so they are registered after them.
-  const counters: { rebalances?: Cell; transactions?: Cell } = {};
+  const counters: { rebalances?: (groupId: string) => void; transactions?: Cell } = {};
   const rebalances = new RebalanceHistory();
   const matcher = new Matcher((error) =>
     log.error({ err: error }, "the thread that matches regular expressions failed; it restarts on demand"),
@@ -158,7 +158,7 @@ function createParts(context: RoleContext<"coordinator">): CoordinatorParts {
   const topics = new ClusterTopics(image, matcher, context.access, (groupId): boolean => admission.isCrowded(groupId));
   const cuts = new OffsetCuts(base);
   const shards = createGroupShards(config, base, { topics, cuts }, (event) => {
-    if (event.event === "rebalance completed" && counters.rebalances !== undefined) counters.rebalances.value++;
+    if (event.event === "rebalance completed") counters.rebalances?.(event.groupId);
     rebalances.add(event, nowMs());
     logGroupEvent(log, event);
   });

@@ -96,6 +96,7 @@ export async function openUnlessStandby(
           .end(JSON.stringify({ status: "standby", message: reason }));
     },
     accept: async (socket) => (service ? service.accept?.(socket) : Promise.reject(new Error(reason))),
+    renderMetrics: async () => (await service?.renderMetrics?.()) ?? "",
     joined: async () => service?.joined?.(),
     async stop() {
       life.abort();

@@ -33,12 +33,16 @@ export interface RunningService {
   readonly url: string;
   /** Rejects when the service cannot continue. */
   readonly failed: Promise<never>;
+  /** The text of `GET /metrics`. */
+  readonly renderMetrics?: (() => Promise<string>) | undefined;
   /** With `hasFailed`, health checks still expect the service to run. */
   close(options?: { hasFailed: boolean }): Promise<void>;
 }
 
 export interface OpenService {
   readonly handle: Handler;
+  /** For a process that pushes its metrics. */
+  readonly renderMetrics?: () => Promise<string>;
   /** Takes a paused connection of the service's second protocol. Rejects with the reason if it cannot. */
   accept?(socket: Socket): Promise<void>;
   readonly failed?: Promise<never>;
@@ -86,7 +90,12 @@ export async function startService(options: StartOptions): Promise<RunningServic
       standalone,
     );
     await service.joined?.();
-    return { url: listeners[0]!.url, failed: service.failed ?? new Promise(() => undefined), close };
+    return {
+      url: listeners[0]!.url,
+      failed: service.failed ?? new Promise(() => undefined),
+      renderMetrics: service.renderMetrics,
+      close,
+    };
   } catch (error) {
     await close({ hasFailed: true });
     throw error;

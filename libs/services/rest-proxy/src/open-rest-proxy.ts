@@ -34,6 +34,7 @@ import { topicOperations } from "./v3/topics";
 
 export interface RestProxy {
   readonly handle: Handler;
+  readonly renderMetrics: () => Promise<string>;
   /** Sends the records that wait, and has all consumer instances leave their groups. */
   stop(): Promise<void>;
 }
@@ -106,6 +107,7 @@ export async function openRestProxy(options: RestProxyOptions): Promise<RestProx
       standalone: options.standalone,
     });
   return {
+    renderMetrics: () => metrics.registry.render(),
     handle: createHandler({
       routes,
       before: (request) => rejectCrossSiteRequests(request, { names, authenticates: authenticator.required }),

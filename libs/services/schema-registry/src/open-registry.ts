@@ -23,6 +23,7 @@ import { TenantStores } from "./tenants/tenant-stores";
 
 export interface OpenRegistry {
   readonly handle: Handler;
+  readonly renderMetrics: () => Promise<string>;
   /** Rejects when the node cannot go on. */
   readonly failed: Promise<never>;
   stop(): Promise<void>;
@@ -87,6 +88,7 @@ export async function openRegistry(options: NodeOptions): Promise<OpenRegistry> 
     }),
   });
   return {
+    renderMetrics: () => metrics.registry.render(),
     handle: createHandler({
       routes: [...probes, tracesRoute(settings, dispatcher.authenticator), ...served],
       contentType: CONTENT_TYPE,

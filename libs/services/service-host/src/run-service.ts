@@ -67,6 +67,7 @@ export async function runService(
   running = await Promise.race([starting, abandoned]);
   if (running) {
     running.failed.catch(life.fail);
+    if (running.renderMetrics) telemetry.alsoPush?.({ render: running.renderMetrics });
     log.info({ url: running.url }, "ready");
     await announce(`${title} ready: ${running.url}`, running.url);
     announceReady();

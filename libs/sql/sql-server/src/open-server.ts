@@ -47,6 +47,7 @@ import { defineProcessingLog, replaceQueryOfView } from "./statements/run-comman
 
 export interface OpenSqlServer {
   readonly handle: Handler;
+  readonly renderMetrics: () => Promise<string>;
   readonly routes: readonly Route[];
   /** Takes a connection of a PostgreSQL client. */
   accept(socket: Socket): Promise<void>;
@@ -114,6 +115,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   ];
   return {
     routes,
+    renderMetrics: () => metrics.registry.render(),
     handle: createHandler({
       routes,
       before(request, response) {

@@ -182,7 +182,7 @@ export const moldauRows = {
     type: "string",
     default: "",
     documentation:
-      "OTLP collector for traces and clients' metrics; empty for none. OTEL_EXPORTER_OTLP_ENDPOINT is used if it is not set.",
+      "OTLP collector for traces and clients' metrics, and with OTEL_METRICS_EXPORTER=otlp for the process's own; empty for none. OTEL_EXPORTER_OTLP_ENDPOINT is used if it is not set.",
     check: url,
   },
   "moldau.trace.sample.ratio": {

@@ -7,6 +7,7 @@ import type { SettingDigest } from "./pipeline-facts";
 const CERTIFICATE_DAYS_MIN = 14;
 const METADATA_LAG_SECONDS_MAX = 300;
 const BUSY_SHARE = 0.9;
+const FAILED_SHARE = 0.05;
 
 export interface ProcessState {
   nodeId: NodeId;
@@ -17,6 +18,8 @@ export interface ProcessState {
   hadUncleanElection: boolean;
   /** The lowest utilization of the event loop in the last 5 minutes; 0 if the process is younger. */
   busyShareMin: number;
+  /** The lowest share of errors among the results of Produce and Fetch requests in that time. */
+  failedShareMin: number;
 }
 
 export function* processFindings(process: ProcessState): Generator<HealthFinding> {
@@ -28,6 +31,7 @@ export function* processFindings(process: ProcessState): Generator<HealthFinding
     yield finding("metadata-upload-behind", node);
   if (process.hadUncleanElection) yield finding("unclean-election", node);
   if (process.busyShareMin > BUSY_SHARE) yield finding("event-loop-busy", node);
+  if (process.failedShareMin > FAILED_SHARE) yield finding("requests-failing", node);
   if (process.maxOf("moldau_metric_series_omitted") > 0) yield finding("series-omitted", node);
 }
 

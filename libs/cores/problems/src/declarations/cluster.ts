@@ -152,6 +152,14 @@ export const CLUSTER_PROBLEMS = {
     remedy: "Add gateways, brokers or coordinators. `--processes auto` uses all cores of a machine.",
     alerts: ["MoldauEventLoopBusy"],
   },
+  "requests-failing": {
+    checks: ["gateways"],
+    level: "warning",
+    text: ({ nodeId }: Node) => `more than 5 % of the writes and reads at node ${nodeId} have failed for 5 min`,
+    cause: "Clients keep receiving errors, because of a fault in the cluster or of their own requests.",
+    remedy: "`moldau client list --sort errors` names the clients and their errors.",
+    alerts: ["MoldauRequestsFailing"],
+  },
   "series-omitted": {
     checks: ["processes"],
     level: "warning",

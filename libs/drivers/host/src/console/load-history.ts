@@ -3,6 +3,8 @@ import type { Metrics } from "@moldau/telemetry";
 import { RecentIncreases } from "./recent-increases";
 
 export const STEP_MS = 10_000;
+/** The steps of the 5 minutes for which a condition must hold before health reports it. */
+export const RECENT_STEPS = 300_000 / STEP_MS;
 const SAMPLES_MAX = 3_600_000 / STEP_MS;
 
 const REQUEST_TIMES = "kafka_network_requestmetrics_totaltimems";
@@ -40,6 +42,9 @@ export class LoadHistory {
   readonly uncleanElections = new RecentIncreases();
   /** The lost jobs, by share group. */
   readonly lostJobs = new RecentIncreases();
+  /** The share of errors among the results of Produce and Fetch requests, in each step of the last 5 minutes. */
+  readonly failedShares: number[] = [];
+  private readonly results = new Rates();
   private readonly recordsIn = new Rates();
   private readonly bytesIn = new Rates();
   private readonly bytesOut = new Rates();
@@ -61,6 +66,8 @@ export class LoadHistory {
     this.cacheFetches.update(metrics.read("moldau_gateway_cache_fetches_total"), seconds);
     this.savedBytes.update(metrics.read("moldau_gateway_cache_saved_bytes_total"), seconds);
     this.requests.update(metrics.read(REQUEST_TIMES), seconds);
+    this.results.update(metrics.read("kafka_network_requestmetrics_errors_total"), seconds);
+    if (this.failedShares.push(this.failedShare()) > RECENT_STEPS) this.failedShares.shift();
     this.storeRequests.update(metrics.read(STORE_REQUESTS), seconds);
     this.uncleanElections.update(metrics.read("kafka_controller_controllerstats_uncleanleaderelections_total"), nowMs);
     this.lostJobs.update(metrics.read("moldau_share_group_expired_records_total"), nowMs);
@@ -110,6 +117,14 @@ export class LoadHistory {
     if (fetches === 0) return { clients };
     const hits = Math.round((1000 * (byKey.get("hit") ?? 0)) / fetches) / 1000;
     return { clients: { ...clients, cache: { hits, savedBytes } } };
+  }
+
+  /** Duplicates of jobs are expected, and a tenant at its limit has a finding of its own. */
+  private failedShare(): number {
+    const sumOf = (keys: RegExp) =>
+      [...this.results.byKey].reduce((sum, [key, rate]) => sum + (keys.test(key) ? rate : 0), 0);
+    const failed = sumOf(/^(Produce|Fetch) (?!NONE|DUPLICATE_RESOURCE|POLICY_VIOLATION)/);
+    return failed === 0 ? 0 : failed / sumOf(/^(Produce|Fetch) /);
   }
 
   /** The 99th percentile of the Produce latency. Other requests are left out, because fetches and joins wait on purpose. */

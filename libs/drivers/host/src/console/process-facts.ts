@@ -2,8 +2,7 @@
 import type { NodeId } from "@moldau/base";
 import type { Metrics } from "@moldau/telemetry";
 import { type PipelineFacts, processFindings } from "@moldau/health";
-import { type LoadHistory, STEP_MS } from "./load-history";
-const BUSY_STEPS = 300_000 / STEP_MS;
+import { type LoadHistory, RECENT_STEPS } from "./load-history";
 
 interface Process {
   nodeId: NodeId;
@@ -25,13 +24,14 @@ export function processFacts({ nodeId, metrics, history, nowMs }: Process): Part
       days: (seconds - nowMs / 1000) / 86_400,
     })),
   ];
-  const busyShares = history.samples.slice(-BUSY_STEPS).map(({ busy }) => busy);
+  const busyShares = history.samples.slice(-RECENT_STEPS).map(({ busy }) => busy);
   const findings = processFindings({
     nodeId,
     certificates,
     maxOf: (metric) => read(metric).reduce((highest, [, value]) => (value > highest ? value : highest), 0),
     hadUncleanElection: history.uncleanElections.recent().length > 0,
-    busyShareMin: busyShares.length < BUSY_STEPS ? 0 : Math.min(...busyShares),
+    busyShareMin: lowestOf(busyShares),
+    failedShareMin: lowestOf(history.failedShares),
   });
   return {
     findings: [...findings],
@@ -43,4 +43,8 @@ export function processFacts({ nodeId, metrics, history, nowMs }: Process): Part
       ...read("moldau_share_group_dropped_records_total"),
     ],
   };
+}
+
+function lowestOf(shares: readonly number[]): number {
+  return shares.length < RECENT_STEPS ? 0 : Math.min(...shares);
 }

@@ -3,6 +3,7 @@ import { prepareForAppend, type PreparedBatch, refusalOf } from "@moldau/compres
 import { type AppendPartition, type AppendRequest, type AppendResult, newAppendResult } from "@moldau/contracts";
 import { isInternalTopic } from "@moldau/metadata";
 import { type AppendRules, isControl, isTransactional } from "@moldau/record-batch";
+import { EXPECTED_OF_APPENDS } from "../broker-metrics";
 import type { BrokerCore } from "../broker-core";
 import type { ComparedIds, Deduplication } from "../deduplication/deduplication";
 import { hasSpaceFor } from "../directories/disk-space";
@@ -190,7 +191,7 @@ export class ClientAppend extends BatchAppend {
 
   #describeFailure(hosted: HostedPartition | undefined, rejection: Rejection | undefined): void {
     const { result } = this;
-    if (hosted && result.errorCode !== KafkaError.DUPLICATE_RESOURCE) hosted.cells.failedProduceRequests.value++;
+    if (hosted && !EXPECTED_OF_APPENDS.has(result.errorCode)) hosted.cells.failedProduceRequests.value++;
     result.errorMessage = rejection?.message ?? "";
     if (rejection?.recordErrors) result.recordErrors = rejection.recordErrors;
     if (result.errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER || result.errorCode === KafkaError.FENCED_LEADER_EPOCH)

@@ -21,6 +21,7 @@ import { divergence, type ReaderKind } from "@moldau/partition";
 import type { CallContext } from "@moldau/rpc";
 import { StorageError } from "@moldau/segment-store";
 import { pausedMs } from "@moldau/telemetry";
+import { EXPECTED_OF_READS } from "../broker-metrics";
 import { readWithoutSeals } from "../mirroring/read-without-seals";
 import { leaderHint } from "./leader-hint";
 import { type BrokerCore, sharesKernel } from "../broker-core";
@@ -480,7 +481,7 @@ function updateMetrics(core: BrokerCore, request: ReadRequest, pass: ReadPass): 
     if (!hosted) continue;
     const { cells } = hosted;
     cells.fetchRequests.value++;
-    if (result.errorCode !== KafkaError.NONE) cells.failedFetchRequests.value++;
+    if (!EXPECTED_OF_READS.has(result.errorCode)) cells.failedFetchRequests.value++;
     const out = request.replicaId >= 0 ? cells.replicationBytesOut : cells.bytesOut;
     if (request.replicaId === COORDINATOR) continue;
     let bytes = result.recordsInFile?.length ?? 0;

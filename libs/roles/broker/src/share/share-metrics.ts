@@ -36,22 +36,22 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
     },
     fetches: metrics.counter(
       "kafka_server_brokertopicmetrics_totalsharefetchrequests_total",
-      "Share fetches, one per partition of a request.",
+      "Share fetches, one per topic of a request.",
       ["topic"],
     ),
     failedFetches: metrics.counter(
       "kafka_server_brokertopicmetrics_failedsharefetchrequests_total",
-      "Failed share fetches, one per partition of a request.",
+      "Failed share fetches, one per topic of a request.",
       ["topic"],
     ),
     acknowledgements: metrics.counter(
       "kafka_server_brokertopicmetrics_totalshareacknowledgementrequests_total",
-      "Share acknowledgements, one per partition of a request.",
+      "Share acknowledgements, one per topic of a request.",
       ["topic"],
     ),
     failedAcknowledgements: metrics.counter(
       "kafka_server_brokertopicmetrics_failedshareacknowledgementrequests_total",
-      "Failed share acknowledgements, one per partition of a request.",
+      "Failed share acknowledgements, one per topic of a request.",
       ["topic"],
     ),
     lockTimeouts: metrics.counter(

@@ -14,6 +14,7 @@ import {
 } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import type { CallContext } from "@moldau/rpc";
+import type { Cell } from "@moldau/telemetry";
 import type { Rejection } from "@moldau/share-partition";
 import type { BrokerCore } from "../broker-core";
 import type { SampledOffsets } from "../partitions/sampled-offsets";
@@ -101,25 +102,33 @@ export class ShareService {
       else withhold(result, locksStored);
     });
     for (const written of pending) await written;
+    const counted = new Set<Cell>();
     opened.forEach((led, i) => {
       if (!(led instanceof LedSharePartition)) return;
       const deletedRecords = results[i]!.acquired.length > 0 ? led.takeDeletedCount() : 0;
       if (deletedRecords > 0) results[i]!.deletedRecords = deletedRecords;
       results[i]!.heldRecords = led.records?.heldBy(holder) ?? 0;
       if (led.hosted.sampled) addSampled(results[i]!, led.hosted.sampled);
-      if (!led.hosted.isRemoved) this.#count(led.hosted.topic, request.partitions[i]!, results[i]!);
+      if (!led.hosted.isRemoved) this.#addCounters(counted, led.hosted.topic, request.partitions[i]!, results[i]!);
     });
+    for (const cell of counted) cell.value++;
     const phases = newPhases(clock.monotonicMs() - arrivedMs);
     phases.idleUs = microseconds(fetchedMs - fetchMs);
     return { partitions: results, hasExtensions: true, phases };
   }
 
-  #count(topic: string, { acquires, acknowledgements }: SharePartitionRequest, result: ShareResult): void {
+  /** As in Kafka, a request counts once for each topic. */
+  #addCounters(
+    cells: Set<Cell>,
+    topic: string,
+    { acquires, acknowledgements }: SharePartitionRequest,
+    result: ShareResult,
+  ): void {
     const metrics = this.#metrics;
-    if (acquires) metrics.fetches.cell(topic).value++;
-    if (acknowledgements.length > 0) metrics.acknowledgements.cell(topic).value++;
-    if (result.errorCode !== 0) metrics.failedFetches.cell(topic).value++;
-    if (result.acknowledgeErrorCode !== 0) metrics.failedAcknowledgements.cell(topic).value++;
+    if (acquires) cells.add(metrics.fetches.cell(topic));
+    if (acknowledgements.length > 0) cells.add(metrics.acknowledgements.cell(topic));
+    if (result.errorCode !== 0) cells.add(metrics.failedFetches.cell(topic));
+    if (result.acknowledgeErrorCode !== 0) cells.add(metrics.failedAcknowledgements.cell(topic));
   }
 
   async describe({ groupId, partitions }: DescribeSharePartitionsRequest): Promise<DescribeSharePartitionsReply> {

@@ -262,7 +262,11 @@ export class LeaderTask {
     let isStoreFull = false;
     let problem: string | undefined;
     // A step that fails is reported as the partition's problem, and the round continues with the next step.
-    const attempt = async <T>(doing: string, work: () => Promise<T>): Promise<T | undefined> => {
+    const attempt = async <T>(
+      doing: string,
+      work: () => Promise<T>,
+      errors: "copyErrors" | "deleteErrors" = "deleteErrors",
+    ): Promise<T | undefined> => {
       try {
         return this.isStopped ? undefined : await work();
       } catch (error) {
@@ -270,10 +274,11 @@ export class LeaderTask {
         isStoreFull ||= isFull(error);
         const message = this.#report(error, doing);
         this.#problem = problem ??= message;
+        if (message !== undefined) this.#led.shared.counters.of(this.hosted.topic)[errors].value++;
         return undefined;
       }
     };
-    await attempt("claim the partition in remote storage", () => this.#prepare());
+    await attempt("claim the partition in remote storage", () => this.#prepare(), "copyErrors");
     // Records with old timestamps expire as they arrive. One roll in a round keeps their segments from being tiny.
     let mayRoll = true;
     const freshOffset = this.uploadedEndOffset;
@@ -281,8 +286,10 @@ export class LeaderTask {
       const retainLocally = () => this.#expiry.retainLocally(freshOffset);
       if (this.mode === "tiered" && (await attempt("delete local segments", retainLocally))) this.wake();
       await attempt("apply retention in remote storage", () => this.#expiry.retain());
-      const uploaded = await attempt("upload to remote storage", () =>
-        this.#uploader.uploadNext({ mayRoll, urgentOffset: this.#urgentOffset }),
+      const uploaded = await attempt(
+        "upload to remote storage",
+        () => this.#uploader.uploadNext({ mayRoll, urgentOffset: this.#urgentOffset }),
+        "copyErrors",
       );
       hasUploaded = uploaded !== undefined;
       if (uploaded === "roll") mayRoll = false;
@@ -294,7 +301,6 @@ export class LeaderTask {
       await attempt("free space in remote storage", () => this.#expiry.freeSpace());
     for (const request of requests) request.isRunning = false;
     this.#problem = problem;
-    if (problem !== undefined) this.#led.shared.counters.of(this.hosted.topic).copyErrors.value++;
     this.#failures = problem === undefined ? 0 : this.#failures + 1;
     this.#dueMs = Math.min(this.#dueMs, this.#nowMs() + this.#pauseMs());
   }

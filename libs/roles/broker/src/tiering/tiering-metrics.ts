@@ -14,7 +14,7 @@ export interface RemoteFacts {
 }
 
 export interface TieringCounters {
-  of(topic: string): Record<"copiedBytes" | "fetchedBytes" | "copyErrors" | "fetchErrors", Cell>;
+  of(topic: string): Record<"copiedBytes" | "fetchedBytes" | "copyErrors" | "deleteErrors" | "fetchErrors", Cell>;
   readonly repairs: Cell;
   onRequest: RequestListener;
 }
@@ -29,7 +29,8 @@ export function tieringCounters(metrics: Metrics): TieringCounters {
   const perTopic = (name: string, help: string) => metrics.counter(`${BROKER_TOPIC}_${name}_total`, help, ["topic"]);
   const copiedBytes = perTopic("remotecopybytes", "Bytes of segments uploaded to remote storage.");
   const fetchedBytes = perTopic("remotefetchbytes", "Bytes of segments downloaded for readers.");
-  const copyErrors = perTopic("remotecopyerrors", "Failed rounds of uploads and deletions.");
+  const copyErrors = perTopic("remotecopyerrors", "Failed attempts to upload to remote storage.");
+  const deleteErrors = perTopic("remotedeleteerrors", "Failed attempts to apply retention and delete objects.");
   const fetchErrors = perTopic("remotefetcherrors", "Failed reads from remote storage.");
   const requests = metrics.counter(
     "moldau_broker_remote_storage_requests_total",
@@ -47,6 +48,7 @@ export function tieringCounters(metrics: Metrics): TieringCounters {
       copiedBytes: copiedBytes.cell(topic),
       fetchedBytes: fetchedBytes.cell(topic),
       copyErrors: copyErrors.cell(topic),
+      deleteErrors: deleteErrors.cell(topic),
       fetchErrors: fetchErrors.cell(topic),
     }),
     onRequest: ({ operation, outcome }) => void requests.cell(operation, outcome).value++,
