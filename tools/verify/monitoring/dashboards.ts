@@ -205,11 +205,27 @@ const topicsAndGroups: Dashboard = {
   },
 };
 
+const PHASES: Readonly<Record<string, string>> = {
+  queue: "kafka_network_requestmetrics_requestqueuetimems_bucket",
+  local: "kafka_network_requestmetrics_localtimems_bucket",
+  remote: "kafka_network_requestmetrics_remotetimems_bucket",
+  throttle: "kafka_network_requestmetrics_throttletimems_bucket",
+  send: "kafka_network_requestmetrics_responsesendtimems_bucket",
+};
+
 const busiestClients = (title: string, unit: string, metric: string) => ({
   title,
   unit,
   queries: { "{{client_id}} {{principal}}": `topk(10, sum by (principal, client_id) (${metric}{${CLUSTER}}))` },
 });
+
+const phasesOf = (request: string, phases: readonly string[]) =>
+  Object.fromEntries(
+    phases.map((phase) => [
+      phase,
+      `histogram_quantile(0.99, sum by (le) (rate(${PHASES[phase]}{${CLUSTER},request="${request}"}${RATE})))`,
+    ]),
+  );
 
 const clients: Dashboard = {
   uid: "moldau-clients",
@@ -221,6 +237,20 @@ const clients: Dashboard = {
       busiestClients("Bytes of responses", "Bps", "moldau_client_bytes_out_rate"),
       busiestClients("Requests", "reqps", "moldau_client_request_rate"),
       busiestClients("Throttling in each second", "ms", "moldau_client_throttle_rate"),
+    ],
+    "Time of all but the slowest 1 % of requests, by phase": [
+      {
+        title: "Produce",
+        help: "remote is the wait for the followers.",
+        unit: "ms",
+        queries: phasesOf("Produce", Object.keys(PHASES)),
+      },
+      {
+        title: "Fetch",
+        help: "Without the wait for new records. moldau trace --slow names the causes.",
+        unit: "ms",
+        queries: phasesOf("Fetch", ["queue", "local", "throttle", "send"]),
+      },
     ],
     Errors: [
       {

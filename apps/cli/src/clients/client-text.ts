@@ -54,8 +54,8 @@ const groupColumns: readonly Column<Activity["groups"][number]>[] = [
   ["GROUP", ({ name }) => name],
   ["OUT", ({ bytesOut }) => byteRate(bytesOut)],
   ["CLIENTS", ({ clients }) => clients],
-  ["LAG", ({ lag }) => lag],
-  ["BEHIND", ({ lag, lagSeconds }) => (lag === 0 ? undefined : showSeconds(lagSeconds))],
+  ["LAG", ({ lag }) => lag ?? undefined],
+  ["BEHIND", ({ lag, lagSeconds }) => (lag ? showSeconds(lagSeconds ?? 0) : undefined)],
 ];
 
 const nodeColumns: readonly Column<Activity["nodes"][number]>[] = [

@@ -91,10 +91,10 @@ export interface GroupActivity {
   clients: number;
   /** The sum for those clients. */
   bytesOut: number;
-  /** Records that the group has not committed. */
-  lag: number;
+  /** Records that the group had not committed at the latest measurement; null before the first. */
+  lag: number | null;
   /** The age of the oldest of them. */
-  lagSeconds: number;
+  lagSeconds: number | null;
 }
 
 export interface ClientList {

@@ -19,7 +19,7 @@ export type ClientSource = (limit?: number) => Promise<GatewayClients>;
 /** The part "clients" of a process's report. Its `load` has only the latest sample. Release 0.7 sends neither field. */
 export interface ActivityReport extends ProcessReport {
   gateways?: GatewayClients[] | undefined;
-  /** The records that each group has not committed, without groups that have no lag. */
+  /** The records that each group has not committed, once that has been measured. */
   lags?: [groupId: string, records: number][] | undefined;
 }
 

@@ -15,7 +15,7 @@ export async function processReport(
 ): Promise<ActivityReport> {
   const sizes = part === "topics" ? await byFirstLabel(metrics, "kafka_log_log_size", (a, b) => a + b) : [];
   const groups = async (names: readonly string[], combine: (a: number, b: number) => number) =>
-    (await Promise.all(names.map((name) => byFirstLabel(metrics, name, combine)))).flat();
+    (await Promise.all(names.map((name) => byFirstLabel(metrics, name, combine, -Infinity)))).flat();
   const report: ActivityReport = {
     nodeIds,
     version: MOLDAU_VERSION,
@@ -36,16 +36,17 @@ export async function processReport(
   };
 }
 
-/** Combines the readings of all partitions of a topic or group. Those that are 0 are left out. */
+/** Combines the readings of all partitions of a topic or group. By default, those that are 0 are left out. */
 async function byFirstLabel(
   metrics: Metrics,
   name: string,
   combine: (a: number, b: number) => number,
+  above = 0,
 ): Promise<[string, number][]> {
   const found = new Map<string, number>();
   let count = 0;
   for (const [[label = ""], value] of metrics.read(name)) {
-    if (value > 0) found.set(label, combine(found.get(label) ?? 0, value));
+    if (value > above) found.set(label, combine(found.get(label) ?? 0, value));
     if (++count % READINGS_A_TURN === 0) await nextTurn();
   }
   return [...found];

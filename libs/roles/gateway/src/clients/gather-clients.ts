@@ -14,7 +14,7 @@ export interface GatheredClients {
   gateways: GatewayClients[];
   gaps: string[];
   nodes: NodeActivity[];
-  /** The groups that have lag. */
+  /** The groups whose lag has been measured. */
   lags: Map<string, { lag: number; lagSeconds: number }>;
 }
 

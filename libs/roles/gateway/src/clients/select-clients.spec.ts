@@ -70,7 +70,7 @@ async function select(query: ClientQuery, viewer: Partial<Viewer> = {}) {
 it("joins a client's connections to all gateways before it filters", async () => {
   expect(await select({ group: "invoices", activity: true })).toMatchObject({
     clients: [{ gateways: [1, 2], connections: 2, bytesOut: 300, topics: [topic("orders", 300)] }],
-    activity: { groups: [{ name: "invoices", clients: 1, bytesOut: 300, lag: 0 }] },
+    activity: { groups: [{ name: "invoices", clients: 1, bytesOut: 300, lag: null }] },
   });
   expect((await select({ gateway: 2 })).clients).toMatchObject([{ gateways: [2], bytesOut: 200 }]);
 });

@@ -115,7 +115,7 @@ function groupsOf(
 ): GroupActivity[] {
   const sums = new Map<string, GroupActivity>();
   const sumOf = (name: string): GroupActivity => {
-    const sum = sums.get(name) ?? { name, clients: 0, bytesOut: 0, lag: 0, lagSeconds: 0, ...lags.get(name) };
+    const sum = sums.get(name) ?? { name, clients: 0, bytesOut: 0, lag: null, lagSeconds: null, ...lags.get(name) };
     sums.set(name, sum);
     return sum;
   };
@@ -125,8 +125,8 @@ function groupsOf(
       if (connections > 0) sum.clients++;
     }
   }
-  if (!onlyOfClients) for (const name of lags.keys()) sumOf(name);
+  if (!onlyOfClients) for (const [name, { lag }] of lags) if (lag > 0) sumOf(name);
   return [...sums.values()]
     .filter(({ name }) => viewer.seesGroup(name))
-    .sort((a, b) => b.bytesOut - a.bytesOut || b.lag - a.lag || compare(a.name, b.name));
+    .sort((a, b) => b.bytesOut - a.bytesOut || (b.lag ?? 0) - (a.lag ?? 0) || compare(a.name, b.name));
 }
