@@ -30,6 +30,7 @@ const PAGES = {
   members: "groups/billing/members",
   rebalances: "groups/billing/rebalances",
   queue: "groups/emails",
+  clients: "clients",
   schemas: "schemas",
   schema: "schemas/payments-value",
   sql: "sql",

@@ -1,5 +1,6 @@
 // Dashboards made for Kafka read these names, and none of this project's panels or alerts would miss most of them.
-import { createAdmin } from "@moldau/client";
+import { randomBytes } from "node:crypto";
+import { createAdmin, createConsumer, createProducer } from "@moldau/client";
 import { createMetrics, createTestTelemetry } from "@moldau/telemetry";
 import { startCluster } from "@moldau/testkit";
 import { eventually } from "@moldau/e2e-support";
@@ -43,3 +44,33 @@ it("has the metrics of Strimzi's and kafka_exporter's dashboards, once for each 
     await cluster.stop();
   }
 }, 90_000);
+
+it("counts what Kafka counts under these names", async () => {
+  await using cluster = await startCluster();
+  const client = { bootstrap: [...cluster.bootstrap] };
+  await using admin = createAdmin(client);
+  await using producer = createProducer(client);
+  await admin.createTopic({
+    name: "t",
+    partitions: 1,
+    configs: { "max.message.bytes": "200", "cleanup.policy": "compact" },
+  });
+  // Kafka counts the record without a key as a failed request, and the oversized one only as an error code.
+  await expect(producer.send({ topic: "t", key: "k", value: randomBytes(1_000) })).rejects.toThrow();
+  await expect(producer.send({ topic: "t", value: "v" })).rejects.toThrow();
+  await using consumer = createConsumer({ ...client, groupId: "g", groupProtocol: "consumer" });
+  await consumer.subscribe(["t"]);
+  await eventually(async () => {
+    await consumer.poll(10);
+    expect((await cluster.metrics()).split("\n")).toEqual(
+      expect.arrayContaining([
+        'kafka_network_requestmetrics_errors_total{request="Produce",error="MESSAGE_TOO_LARGE"} 1',
+        'kafka_server_brokertopicmetrics_failedproducerequests_total{topic="t"} 1',
+        "kafka_coordinator_group_groupmetadatamanager_numgroups 0",
+        'kafka_server_group_coordinator_metrics_group_count{protocol="consumer"} 1',
+        "kafka_server_group_coordinator_metrics_group_completed_rebalance_count 0",
+        expect.stringMatching(/^kafka_server_group_coordinator_metrics_consumer_group_rebalance_count [1-9]/),
+      ]),
+    );
+  });
+});

@@ -189,7 +189,12 @@ const calls: { [Name in CallName]?: (aim: Aim) => CallRequest<Name>[] } = {
   inspection: () => [true],
   nodes: () => [true],
   pipeline: ({ wantsAll }) => (wantsAll ? [{ stages: true }] : []),
-  clients: ({ name }) => [{ topic: name }, { group: name }, { activity: true }],
+  // The tenant's own clients have rates that differ between runs.
+  clients: ({ name }) =>
+    ["User:bank-admin", "User:admin"].flatMap((principal) => [
+      { principal, activity: true },
+      { principal, topic: name },
+    ]),
   serviceReport: ({ name }) => [
     {
       kind: "connect",

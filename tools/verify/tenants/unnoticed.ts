@@ -14,6 +14,10 @@ const reasons: readonly (readonly [RegExp, string])[] = [
   [/topologyDescription\.|sourceTopicRegex/, "the cluster does not support this field"],
   [/hidesUnknownIds$/, "it matters only while a gateway's metadata lag behind the controller's"],
   [/^AlterPartitionReassignments call policyWarnings$/, "the carrier is denied"],
+  [
+    /call clients$/,
+    "the rule only renames, and the handler omits other tenants' clients; tenant-applications.spec.ts checks the names",
+  ],
   [/call ignorePolicies$/, "the controller exempts no user of a tenant either"],
   [/^StreamsGroupHeartbeat call missingTopics$/, "the handler replaces the tags of the request with its own"],
 ];

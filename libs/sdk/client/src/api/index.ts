@@ -27,6 +27,9 @@ export type * from "./streams-groups";
 export type * from "./tenant-admin";
 export type * from "./workloads";
 export type {
+  ClientDescription,
+  ClientList,
+  ClientQuery,
   OwnTenant,
   RebalanceSummary,
   TenantChange,
