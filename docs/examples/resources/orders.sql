@@ -1,5 +1,3 @@
-SET 'auto.offset.reset' = 'earliest';
-
 CREATE STREAM orders WITH (KAFKA_TOPIC = 'orders', VALUE_FORMAT = 'AVRO');
 
 CREATE STREAM large_orders AS

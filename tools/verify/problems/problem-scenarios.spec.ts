@@ -211,6 +211,8 @@ const INCIDENTS: Record<IncidentId, object> = {
   misplaced_key: query,
   invalid_row: query,
   inexact_value: query,
+  null_group: query,
+  late_row: query,
   missing_column: query,
   changed_key: query,
   "lost-input": application,

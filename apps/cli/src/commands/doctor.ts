@@ -149,5 +149,7 @@ async function examine(
     ),
     processes,
     tenants: await visibleTenants(admin),
+    // The health checks report why the pipeline cannot be described.
+    stages: (await admin.describePipeline({ stages: true }).catch(() => undefined))?.stages,
   };
 }

@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { collect, examples, registryOption, type Session, usageError } from "@moldau/admin-kit";
 import { sqlServer } from "./sql-server";
 
@@ -21,7 +21,7 @@ export function sqlCommands(program: Command, session: Session): void {
     .option("-e, --execute <text>", "run these statements and exit", once)
     .option("-f, --file <file>", "run the statements of this file and exit; - is standard input", once)
     .option("-d, --define <name=value>", "a variable for ${name}; repeat it", collect)
-    .option("--from-beginning", "start new queries at the earliest offset, as SET 'auto.offset.reset'='earliest' does")
+    .option("--from-beginning", "start push queries at the earliest offset, as SET 'auto.offset.reset'='earliest' does")
     .addHelpText(
       "after",
       examples([
@@ -42,6 +42,12 @@ export function sqlCommands(program: Command, session: Session): void {
     .description("run test files in ksqlDB's JSON format")
     .argument("<file...>", "test files, or folders with them")
     .option("--functions <dir>", "folder with SQL functions in TypeScript or JavaScript")
+    .addOption(
+      new Option("--dialect <name>", "dialect of the cases that set none; default: standard").choices([
+        "standard",
+        "ksql",
+      ]),
+    )
     .addOption(registryOption())
     .addHelpText(
       "after",
@@ -50,7 +56,7 @@ export function sqlCommands(program: Command, session: Session): void {
         ["moldau sql test orders.json --server localhost:8088", "on a running server, and the cluster of --bootstrap"],
       ]),
     )
-    .action(async (files: string[], options: { functions?: string; registry?: string }) => {
+    .action(async (files: string[], options: { functions?: string; dialect?: string; registry?: string }) => {
       const { runSqlTests } = await import("@moldau/sql-cli");
       await runSqlTests(session, files, { ...options, server: sql.opts<Options>().server });
     });

@@ -81,7 +81,7 @@ it.each(
     SELECT SUM(DISTINCT id / 2), STDDEV_SAMP(id * 2) FILTER (WHERE id < 4), STDDEV(id) FILTER (WHERE id = 1) FROM orders ==> [[3,2,null]]
     SELECT STRING_AGG(coupon, ', '), ARRAY_AGG(DISTINCT buyer), BOOL_OR(isPaid) FROM orders ==> [["x, y",["Ada Byron","Bob","alan"],true]]
     SELECT SUM(CASE WHEN isPaid THEN 1 ELSE 0 END) * 100 / COUNT(*) FROM orders   ==> [[50]]
-    SELECT ROUND(-2.5), ROUND(-2.5e0), ROUND(-0.1e0), ROUND(-15, -1)              ==> [[-3,-3,0,-20]]
+    SELECT ROUND(-2.5), ROUND(-2.5e0), ROUND(-0.1e0), ROUND(-15, -1)              ==> [[-3,-2,-0,-20]]
     SELECT ROUND(AVG(total)::numeric, 2), MAX(total)::numeric(4, 1) FROM orders   ==> [[20.17,30]]
     SELECT id::text, '7'::int8, id::double precision / 2 FROM orders WHERE id = 1 ==> [["1",7,0.5]]
     SELECT LOWER(buyer), UPPER(buyer), LENGTH(buyer) FROM orders WHERE id = 3     ==> [["bob","BOB",3]]
@@ -90,7 +90,7 @@ it.each(
     SELECT date_trunc('month', placed::timestamp) AS m, COUNT(*) FROM orders GROUP BY m ORDER BY 2 DESC LIMIT 1 ==> [["2024-02-01T00:00:00.000",2]]
     SELECT DISTINCT date_trunc('week', placed)::date FROM orders WHERE id < 4     ==> [["2024-01-29"],["2024-02-05"]]
     SELECT EXTRACT(YEAR FROM placed), EXTRACT(dow FROM placed), date_part('hour', placed) FROM orders WHERE id = 2 ==> [[2024,0,23]]
-    SELECT placed::timestamptz + INTERVAL '1 month' FROM orders LIMIT 1           ==> [["2024-02-29T10:15:00.000"]]
+    SELECT placed::timestamptz + INTERVAL '1 month' FROM orders LIMIT 1           ==> [["2024-02-29T10:15:00.000000"]]
     SELECT COUNT(*) FROM orders WHERE placed < now() - INTERVAL '7' DAY           ==> [[4]]
     SELECT COUNT(*) FROM orders WHERE placed::date BETWEEN '2024-02-01' AND DATE '2024-02-01' + 4 ==> [[2]]
     SELECT COUNT(*) FROM orders WHERE ROWTIME > NOW() - INTERVAL '1 hour'         ==> [[4]]
@@ -126,19 +126,37 @@ it.each([
 
 it.each(
   examples(`
-    SELECT 9223372036854775807 + id FROM orders LIMIT 1                ==> [[null]]  ==> overflows BIGINT
-    SELECT SUM(9223372036854775807) FROM orders                        ==> [[null]]  ==> overflows BIGINT
-    SELECT (id + 4294967296)::int FROM orders LIMIT 1                  ==> [[null]]  ==> overflows INTEGER
     SELECT total::int FROM orders LIMIT 1                              ==> [[10]]    ==> drops the fraction
     SELECT id FROM orders WHERE coupon NOT IN ('x') EMIT CHANGES LIMIT 1 ==> [[1]]   ==> true for NULL
     SELECT 65536 * 65536 FROM orders EMIT CHANGES LIMIT 1              ==> [[0]]     ==> overflows INTEGER
     SELECT buyer || coupon FROM orders EMIT CHANGES LIMIT 1            ==> [["Ada Byron"]] ==> skips NULL
     SELECT AVG(total) FROM orders WHERE id = 4 EMIT CHANGES LIMIT 1    ==> [[0]]     ==> AVG is 0
   `) as string[][],
-)("%s is %s, and warns: %s", async (text, rows, warning) => {
-  const result = await select(text);
+)("%s is %s in ksqlDB's dialect, and warns: %s", async (text, rows, warning) => {
+  const result = await select(text, { "auto.offset.reset": "earliest", "moldau.sql.dialect": "ksql" });
   expect([result.error, result.rows]).toEqual([undefined, JSON.parse(rows)]);
   expect(result.warning).toContain(warning);
+});
+
+it.each(
+  examples(`
+    SELECT 9223372036854775807 + id FROM orders LIMIT 1               ==> overflows BIGINT
+    SELECT COUNT((id + 4294967296)::int) FROM orders                  ==> overflows INTEGER
+    SELECT 9223372036854775807 + id FROM orders EMIT CHANGES LIMIT 1  ==> overflows BIGINT
+    SELECT SUM(9223372036854775807 + id) FROM orders EMIT CHANGES     ==> overflows BIGINT
+    SELECT id FROM orders WHERE 1 / (id - id) > 0                     ==> division by zero
+  `),
+)("%s fails: %s", async (text, error) => {
+  expect(await select(text)).toMatchObject({ rows: [], error: expect.stringContaining(error) as string });
+});
+
+it("widens the inferred types for a record that the sample has missed, or fails", async () => {
+  await fixture.admin.createTopic({ name: "prices", partitions: 1 });
+  const prices = Array.from({ length: 2100 }, (_, index) => ({ value: { price: index === 1040 ? 0.5 : 1 } }));
+  await send("prices", prices);
+  expect(await select("SELECT SUM(price) FROM prices")).toEqual({ rows: [[2099.5]], warning: "" });
+  await send("prices", [{ value: "{" }]);
+  expect((await select("SELECT SUM(price) FROM prices")).error).toContain("offset 2100 of prices-0");
 });
 
 describe("push and persistent queries", () => {
@@ -247,7 +265,7 @@ it("identifies the rows of a windowed push query also by bounds with aliases", a
 
 it("warns that a pull query on final results also returns open windows", async () => {
   await sql.run(
-    "CREATE TABLE daily AS SELECT buyer, COUNT(*) AS n FROM orders WINDOW TUMBLING (SIZE 1 DAY) GROUP BY buyer EMIT FINAL;",
+    "CREATE TABLE daily AS SELECT buyer, COUNT(*) AS n FROM orders WINDOW TUMBLING (SIZE 1 DAY, GRACE PERIOD 1 HOUR) GROUP BY buyer EMIT FINAL;",
   );
   expect((await select("SELECT n FROM daily WHERE buyer = 'Bob'")).warning).toContain("still open");
 });
@@ -268,9 +286,10 @@ it.each([
   );
   expect(await select(`SELECT COUNT(*) FROM ${name}`)).toEqual({ rows: [[2]], warning: "" });
   expect(await select(`SELECT n FROM ${name} EMIT CHANGES LIMIT 2`)).toEqual({ rows: [[1], [2]], warning: "" });
+  if (kind === "STREAM") expect((await select(`SELECT SUM(bad) FROM ${name}`)).error).toContain("offset 1");
   // The second query on a table reads its copy, which must remember the error.
   for (let count = 0; count < 2; count++) {
-    expect(await select(`SELECT SUM(bad) FROM ${name}`)).toEqual({
+    expect(await select(`SELECT SUM(bad) FROM ${name}`, { "ksql.fail.on.deserialization.error": "false" })).toEqual({
       rows: [[1]],
       warning: expect.stringContaining("was skipped") as string,
     });

@@ -18,10 +18,11 @@ it("a record that cannot be read", async () => {
   await remedied("invalid_row", incidentsOf("PAGES"), runPrinted);
 });
 
-it("a sum that overflows", async () => {
+it("a sum that overflows in ksqlDB's dialect", async () => {
   const create = (amount: string) => `CREATE TABLE sums AS SELECT id, SUM(${amount}) AS total FROM sales GROUP BY id;`;
   await sql.run(`
     CREATE STREAM sales (id STRING KEY, amount INT) WITH (kafka_topic='sales', partitions=1, value_format='JSON');
+    SET 'moldau.sql.dialect' = 'ksql';
     ${create("amount")}
     INSERT INTO sales VALUES ('a', 2000000000);
     INSERT INTO sales VALUES ('a', 2000000000);`);
@@ -29,6 +30,31 @@ it("a sum that overflows", async () => {
     await sql.run(`DROP TABLE sums DELETE TOPIC; ${create("CAST(amount AS BIGINT)")}`);
     await eventually(async () => expect(await sql.rows("SELECT total FROM sums;")).toEqual([[4_000_000_000]]));
   });
+});
+
+it("a group whose key is NULL, among the records that the topic had before", async () => {
+  const create = (key: string) =>
+    `CREATE TABLE lands AS SELECT ${key} AS land, COUNT(*) AS n FROM guests GROUP BY ${key};`;
+  await sql.run(`
+    UNSET 'auto.offset.reset';
+    CREATE STREAM guests (land STRING, age INT) WITH (kafka_topic='guests', partitions=1, value_format='JSON');
+    INSERT INTO guests (age) VALUES (1);
+    ${create("land")}`);
+  await remedied("null_group", incidentsOf("LANDS"), async () => {
+    await eventually(async () => expect(await sql.rows("SELECT * FROM lands;")).toEqual([[null, 1]]));
+    await sql.run(`DROP TABLE lands DELETE TOPIC; ${create("COALESCE(land, '')")}`);
+  });
+});
+
+it("a record after the grace period", async () => {
+  await sql.run(`
+    CREATE STREAM ticks (k STRING) WITH (kafka_topic='ticks', partitions=1, value_format='JSON');
+    CREATE TABLE seconds AS SELECT k, COUNT(*) FROM ticks WINDOW TUMBLING (SIZE 1 SECOND, GRACE PERIOD 0 SECONDS) GROUP BY k;
+    INSERT INTO ticks (k, ROWTIME) VALUES ('a', ${Date.now() - 10_000});
+    INSERT INTO ticks (k, ROWTIME) VALUES ('a', ${Date.now()});`);
+  await eventually(async () => expect((await sql.rows("SELECT * FROM seconds;")).length).toBeGreaterThan(0));
+  await sql.run(`INSERT INTO ticks (k, ROWTIME) VALUES ('a', ${Date.now() - 60_000});`);
+  await remedied("late_row", incidentsOf("SECONDS"), runPrinted);
 });
 
 it("an input that was deleted and created again", async () => {
@@ -48,7 +74,7 @@ it("a key in two partitions of a topic that is declared to be partitioned by key
   await sql.run(
     "CREATE STREAM clicks (id STRING KEY, page STRING) WITH (kafka_topic='clicks', partitions=2, value_format='JSON');",
   );
-  await sql.run(`SET 'moldau.key.placement' = 'murmur2'; ${create}`);
+  await sql.run(`SET 'moldau.key.placement' = 'murmur2'; SET 'moldau.sql.dialect' = 'ksql'; ${create}`);
   await fixture.producer.send([0, 1].map((partition) => ({ topic: "clicks", partition, key: "a", value: "{}" })));
   await remedied("misplaced_key", incidentsOf("COUNTS"), async () => {
     await sql.run(`DROP TABLE counts DELETE TOPIC; ${create}`);

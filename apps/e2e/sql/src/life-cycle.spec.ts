@@ -144,13 +144,14 @@ it("warns of an open transaction that hides records from a pull query", async ()
 });
 
 it("warns when it creates a query that departs from standard SQL", async () => {
-  expect(await sql.run("CREATE TABLE means AS SELECT shop, AVG(n) AS mean FROM sales GROUP BY shop;")).toMatchObject([
-    { warnings: [{ message: expect.stringContaining("AVG") }] },
-  ]);
+  const script =
+    "SET 'moldau.sql.dialect' = 'ksql'; CREATE TABLE means AS SELECT shop, AVG(n) FROM sales GROUP BY shop;";
+  expect((await sql.run(script)).at(-1)).toMatchObject({ warnings: [{ message: expect.stringContaining("AVG") }] });
 });
 
 it("reports each dropped record in the status, the processing log and a metric", async () => {
   await sql.run(`
+    SET 'moldau.sql.dialect' = 'ksql';
     CREATE STREAM clicks (page STRING KEY, ts BIGINT, n INT)
       WITH (kafka_topic='clicks', partitions=1, value_format='JSON', timestamp='ts');
     CREATE TABLE views AS SELECT page, SUM(10 / n) AS total FROM clicks

@@ -69,7 +69,8 @@ describe("a record that cannot be read", () => {
   });
 
   it("is reported in a header, without changing ksqlDB's format", async () => {
-    const response = await post("/query-stream", { sql: "SELECT COUNT(n) FROM mixed;" });
+    const properties = { "ksql.fail.on.deserialization.error": false };
+    const response = await post("/query-stream", { sql: "SELECT COUNT(n) FROM mixed;", properties });
     expect(response.headers.get("moldau-warning")).toMatch(new RegExp(`^${skipped}.* all 2 errors`));
     expect((await itemsOf(response)).slice(1)).toEqual([[1]]);
   });

@@ -157,8 +157,8 @@ it("runs statements while another server joins and leaves", async () => {
   await visited;
 });
 
-it("starts a query at the end of its stream by default, and pauses and resumes it", async () => {
-  await sql.request("POST /ksql", { ksql: "CREATE STREAM recent AS SELECT * FROM orders;" });
+it("starts a query at the end of its stream on request, and pauses and resumes it", async () => {
+  await sql.run("SET 'auto.offset.reset' = 'latest'; CREATE STREAM recent AS SELECT * FROM orders;");
   const { id } = await sql.writerOf("RECENT");
   await sql.run(`PAUSE ${id}; INSERT INTO orders VALUES (3, 'rice', 1);`);
   await expectTotal("RICE", 1);

@@ -47,7 +47,8 @@ export function columnMappers(
       if (key.startsWith("column.mask.")) throw new ConfigError(problem, { key });
       warn(problem);
     }
-    return { schema: byColumn(name) || byType(`${table}.${column.typeName}`) ? withSourceType(column) : column.schema };
+    const schema = byColumn(name) || byType(`${table}.${column.typeName}`) ? withSourceType(column) : column.schema;
+    return { schema: column.baseType ? withParameters(schema, { "moldau.base.type": column.baseType }) : schema };
   };
 }
 

@@ -23,6 +23,8 @@ export interface Column {
   readonly placeholder?: Value;
   /** A generated column that the log lacks, and that the connector adds. */
   readonly isComputed?: boolean;
+  /** The database's type, if the schema would let it pass for plain text or bytes. Only the schemas of values name it. */
+  readonly baseType?: string | undefined;
   /** The column's form in a key, for a type in which different values can be the same key. */
   readonly asKey?: { readonly schema: Schema; readonly map: (value: Value) => Value } | undefined;
 }

@@ -431,6 +431,10 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
       },
     },
   ],
+  "query-keeps-former-defaults": [
+    { doctor: { stages: [{ kind: "query", name: "CTAS_TOTALS_0", formerDefaults: "ksqlDB's dialect" }] } },
+    { doctor: { stages: [{ kind: "query", name: "CTAS_TOTALS_1" }] } },
+  ],
   "open-files-exhausted": [files(19_000, 20_000), files(19_000, 100_000)],
   "open-files-limit-low": [files(100, 1_024), files(100, 100_000)],
 };

@@ -6,13 +6,15 @@ import {
   formatType,
   joinMicros,
   type Row,
+  splitMicros,
   typesEqual,
   type Value,
   ValueError,
   withMicros,
 } from "@moldau/rows";
 import { jsonWriter } from "./json/write-json";
-import { checkedInteger, printScalar } from "./scalars";
+import { meaningOf } from "./meanings";
+import { checkedInteger, lostMicros, printScalar } from "./scalars";
 
 export type Conversion = (value: Value) => Value;
 
@@ -82,6 +84,15 @@ function conversionOfValues(
 function numberConversion(from: DataType, to: DataType): ((value: NonNullable<Value>) => Value) | undefined {
   if (integers.has(from.kind)) {
     if (withMicros(from).kind === to.kind) return (ms) => joinMicros(ms as number);
+    if ((to.kind === "TIME" || to.kind === "TIMESTAMP") && meaningOf(from)?.endsWith("-micros")) {
+      return (micros) => {
+        const { ms, rest } = splitMicros(micros as number | bigint);
+        if (rest !== 0) throw lostMicros(to);
+        return checkedInteger(to, ms);
+      };
+    }
+    if ((from.kind === "TIME" || from.kind === "TIMESTAMP") && meaningOf(to)?.endsWith("-micros"))
+      return (ms) => joinMicros(ms as number);
     // A date is not a number of milliseconds, so only plain integers convert to and from the types of time.
     const isPlain = [from.kind, to.kind].some((kind) => kind === "INTEGER" || kind === "BIGINT");
     if (integers.has(to.kind) && isPlain) return (value) => checkedInteger(to, value as number | bigint);

@@ -1,10 +1,11 @@
 // One line of CSV for each record (RFC 4180). An empty field is a null.
-import { type Field, type Row, type RowCodec, ValueError } from "@moldau/rows";
+import { type Field, type Row, type RowCodec, type RowFormat, ValueError } from "@moldau/rows";
 import { mapFields } from "./binding";
 import { textOf } from "./bytes";
-import { parseScalar, printScalar } from "./scalars";
+import { parseExactScalar, parseScalar, printScalar } from "./scalars";
 
-export function delimitedCodec(columns: readonly Field[], delimiter = ","): RowCodec {
+export function delimitedCodec(columns: readonly Field[], { delimiter = ",", rejectsMicros }: RowFormat): RowCodec {
+  const parse = rejectsMicros ? parseExactScalar : parseScalar;
   return {
     read(payload): Row {
       const fields = split(textOf(payload).replace(/^\uFEFF|\r?\n$/g, ""), delimiter);
@@ -13,7 +14,7 @@ export function delimitedCodec(columns: readonly Field[], delimiter = ","): RowC
       }
       return mapFields(columns, ({ type }, index) => {
         const text = type.kind === "STRING" ? fields[index]! : fields[index]!.trim();
-        return text === "" ? null : parseScalar(type, text);
+        return text === "" ? null : parse(type, text);
       });
     },
     write: (row) =>

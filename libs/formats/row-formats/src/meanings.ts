@@ -1,7 +1,15 @@
 // A schema can say more about a value than its column type does, for example that a BIGINT holds microseconds. Types are
 // stored in the SQL catalog, so these annotations are not properties. Instead, the `with…` functions return a copy of the
 // type, and WeakMaps hold the annotations of that object. They are lost when the type is copied or serialized.
-import { avroLogicalType, type ConnectSchema, type DataType, type LogicalType, logicalTypeOf } from "@moldau/rows";
+import {
+  avroLogicalType,
+  type ConnectSchema,
+  type DatabaseMeaning,
+  type DataType,
+  type LogicalType,
+  logicalTypeOf,
+  RANGE_KINDS,
+} from "@moldau/rows";
 
 /** Avro's names for logical types, and `float` for a DOUBLE that was written with 32 bits. */
 const MEANINGS = [
@@ -52,20 +60,33 @@ export function charLengthOf(type: DataType): number | undefined {
   return charLengths.get(type);
 }
 
-const textMeanings = new WeakMap<DataType, "citext" | "unordered">();
+const textMeanings = new WeakMap<DataType, DatabaseMeaning>();
 
-/** Returns the special meaning of a text column. It is known only from a connector with `column.propagate.source.type`. */
-export function textMeaningOf(type: DataType): "citext" | "unordered" | undefined {
+/** Returns the special meaning of a column that holds text, if its schema names the database's type. */
+export function textMeaningOf(type: DataType): DatabaseMeaning | undefined {
   return textMeanings.get(type);
+}
+
+const TEXT_MEANINGS = new Map<unknown, DatabaseMeaning>([
+  ["CITEXT", "citext"],
+  ["INET", "unordered"],
+  ["CIDR", "unordered"],
+  ...["ISBN", "MACADDR", "MACADDR8"].map((name) => [name, "opaque"] as const),
+  ...RANGE_KINDS.map((kind) => [kind.toUpperCase(), kind] as const),
+]);
+const OPAQUE_NAME = /^io\.debezium\.data\.(?:Xml|Ltree|Tsvector)$/;
+
+function withTextMeaning(type: DataType, meaning: DatabaseMeaning | undefined): DataType {
+  const copy = withMeaning({ ...type }, meaningOf(type));
+  if (meaning) textMeanings.set(copy, meaning);
+  return copy;
 }
 
 /** Annotates a text column with what Debezium's parameters say about its type in the database. */
 function withSourceType(type: DataType, parameters: Readonly<Record<string, unknown>>): DataType {
   const [name, length] = ["type", "length"].map((part) => parameters[`__debezium.source.column.${part}`]);
   if (type.kind !== "STRING" || name === undefined) return type;
-  const copy = withMeaning({ ...type }, meaningOf(type));
-  if (name === "CITEXT") textMeanings.set(copy, "citext");
-  if (name === "INET" || name === "CIDR") textMeanings.set(copy, "unordered");
+  const copy = withTextMeaning(type, TEXT_MEANINGS.get(name));
   charLengths.set(copy, name === "BPCHAR" && Number(length) <= CHAR_LENGTH_MAX ? Number(length) : 0);
   return copy;
 }
@@ -89,8 +110,12 @@ export function withLogicalType(
 ): DataType {
   const fields = type.kind === "STRUCT" ? type.fields : undefined;
   const members: unknown = parameters instanceof Map ? Object.fromEntries(parameters) : parameters;
+  const { allowed, "moldau.base.type": baseType } = (members ?? {}) as Record<string, unknown>;
+  // A capture names the types that its schemas would disguise, also those of domains.
+  if (baseType !== undefined && (type.kind === "STRING" || type.kind === "BYTES"))
+    return withTextMeaning(type, RANGE_KINDS.find((kind) => kind === baseType) ?? "opaque");
   if (typeof name !== "string") return withSourceType(type, (members ?? {}) as Record<string, unknown>);
-  const { allowed } = (members ?? {}) as { allowed?: unknown };
+  if (type.kind === "STRING" && OPAQUE_NAME.test(name)) return withTextMeaning(type, "opaque");
   if (name === "io.debezium.data.Enum" && type.kind === "STRING" && typeof allowed === "string") {
     const copy = { ...type };
     labels.set(copy, allowed.split(","));

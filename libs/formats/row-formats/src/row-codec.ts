@@ -38,7 +38,7 @@ export function rowCodec(
   checkColumns(format, columns);
   if (columns.length === 0) return { read: () => [], write: () => null };
   if (format.name === "KAFKA") return kafkaCodec(columns[0]!.type);
-  if (format.name === "DELIMITED") return delimitedCodec(columns, format.delimiter);
+  if (format.name === "DELIMITED") return delimitedCodec(columns, format);
   const { read, write } = payloadCodec(format, columns, schema, onMisfit);
   if (!format.unwrapped || columns.length > 1) return { read: read as RowCodec["read"], write };
   return {

@@ -51,6 +51,18 @@ export function parseScalar(type: DataType, text: string): Value {
   throw new ValueError(`${excerpt(text)} is not a value of type ${type.kind}`);
 }
 
+/** The error for a time whose microseconds a TIME or a TIMESTAMP would lose. */
+export function lostMicros({ kind }: DataType): ValueError {
+  return new ValueError(`the time has microseconds, which ${kind} would lose; declare the column as ${kind}(6)`);
+}
+
+/** As `parseScalar`, but it rejects the microseconds of a time instead of dropping them. @throws ValueError */
+export function parseExactScalar(type: DataType, text: string): Value {
+  const value = parseScalar(type, text);
+  if ((type.kind === "TIME" || type.kind === "TIMESTAMP") && /\.\d{3}0{0,2}[1-9]/.test(text)) throw lostMicros(type);
+  return value;
+}
+
 /** Checks a value of one of the types that an integer represents. @throws ValueError */
 export function checkedInteger({ kind }: DataType, value: number | bigint): Value {
   if (kind === "BIGINT" || kind === "TIMESTAMP(6)") return value;

@@ -1,4 +1,4 @@
-import { excerpt, ValueError } from "./value-error";
+import { excerpt, Overflow, ValueError } from "./value-error";
 
 /** The modes of Java's RoundingMode. With "unnecessary", a result that would need rounding is a `ValueError`. */
 export type Rounding = "unnecessary" | "down" | "floor" | "ceiling" | "half-up" | "half-down" | "half-even";
@@ -99,7 +99,7 @@ export class Decimal {
     const fitted = this.withScale(scale, rounding === "unnecessary" ? "down" : rounding);
     const isInexact = rounding === "unnecessary" && scale < this.scale && fitted.compare(this) !== 0;
     if (isInexact || magnitude(fitted.unscaled) >= powerOfTen(precision)) {
-      throw new ValueError(`${excerpt(this.toString())} does not fit DECIMAL(${precision}, ${scale})`);
+      throw new Overflow(`${excerpt(this.toString())} does not fit DECIMAL(${precision}, ${scale})`);
     }
     return fitted;
   }

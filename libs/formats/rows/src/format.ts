@@ -9,6 +9,8 @@ export interface RowFormat {
   readonly unwrapped?: boolean | undefined;
   /** Whether a JSON number with a fraction is an error in an integer column. Otherwise, as in ksqlDB, it is truncated. */
   readonly rejectsFractions?: boolean | undefined;
+  /** Whether a time with microseconds is an error in a column of milliseconds. Otherwise, as in ksqlDB, it is truncated. */
+  readonly rejectsMicros?: boolean | undefined;
   /** The one character that separates the fields of DELIMITED; a comma by default. */
   readonly delimiter?: string | undefined;
   /** The name of the Avro record or of the Protobuf message. */

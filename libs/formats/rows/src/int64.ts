@@ -1,6 +1,6 @@
 // Arithmetic on BIGINT. Results wrap at 64 bits, as Java's long does.
 // `+ 0` turns a negative zero into zero.
-import { excerpt, ValueError } from "./value-error";
+import { excerpt, Overflow, ValueError } from "./value-error";
 
 /** A number if the value is a safe integer, otherwise a bigint. Each value has one representation, and there is no negative zero. */
 export type Int64 = number | bigint;
@@ -14,7 +14,7 @@ export function int64(value: bigint): Int64 {
 
 /** @throws ValueError if the value has more than 64 bits */
 export function checkedInt64(value: bigint): Int64 {
-  if (BigInt.asIntN(64, value) !== value) throw new ValueError(`${excerpt(String(value))} does not fit BIGINT`);
+  if (BigInt.asIntN(64, value) !== value) throw new Overflow(`${excerpt(String(value))} does not fit BIGINT`);
   return int64(value);
 }
 

@@ -24,8 +24,22 @@ export type PrimitiveKind =
  * `interval`, `difference` and `storedInterval` are intervals in microseconds. A `difference` of two times has less than 24 hours
  * besides its days. A `storedInterval`
  * comes from a table, and its months have been converted to days.
+ * `opaque` is a type of which only the text is known.
  */
-export type DatabaseMeaning = "citext" | "json" | "uuid" | "unordered" | "interval" | "difference" | "storedInterval";
+export type DatabaseMeaning =
+  | "citext"
+  | "json"
+  | "uuid"
+  | "unordered"
+  | "interval"
+  | "difference"
+  | "storedInterval"
+  | "opaque"
+  | RangeKind;
+
+export const RANGE_KINDS = ["int4range", "int8range", "numrange", "daterange", "tsrange", "tstzrange"] as const;
+
+export type RangeKind = (typeof RANGE_KINDS)[number];
 
 export type DataType =
   | {

@@ -3,6 +3,9 @@ export class ValueError extends Error {
   override name = "ValueError";
 }
 
+/** A number is beyond the range of its type. */
+export class Overflow extends ValueError {}
+
 /** The record is the event of a TRUNCATE. A reader that holds the rows of the table can follow it. */
 export class TableTruncated extends ValueError {}
 

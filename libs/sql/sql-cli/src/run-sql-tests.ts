@@ -15,6 +15,7 @@ export interface SqlTestOptions {
   readonly registry?: string | undefined;
   /** The folder with the user's functions. */
   readonly functions?: string | undefined;
+  readonly dialect?: string | undefined;
 }
 
 /** `moldau sql test`. A cluster is started only if a case needs one. */
@@ -26,6 +27,7 @@ export async function runSqlTests(session: Session, paths: readonly string[], op
   try {
     const { failed } = await runTestFiles(paths, {
       functions,
+      dialect: options.dialect,
       signal: interrupted,
       print: (line) => void terminal.output.write(`${line}\n`),
       runCase({ body }) {

@@ -12,6 +12,7 @@ import {
   logicalTypeIn,
   parseExactly,
   sqlTypeOf,
+  textMeaningOf,
   typeOfSamples,
 } from "@moldau/row-formats";
 import { containsType, type DataType, type Field, Types, ValueError } from "@moldau/rows";
@@ -105,6 +106,8 @@ export async function capturedColumns(
     );
   const isOfCapture = await hasCommitsTopic(topic, session);
   const typeOf = (field: Field): DataType => {
+    // The schema of a key does not tell such bytes from a `bytea`.
+    if (has(keys, field) && field.type.kind === "BYTES" && !logicalTypeIn(field.type)) return Types.BYTES;
     // Dropped digits could give two rows one key, and so could the lengths of intervals.
     if (has(keys, field)) return cutsTimes(field.type, sqlTypeOf(field.type)) ? Types.STRING : sqlTypeOf(field.type);
     // A capture writes intervals as text, which has another order. Other connectors do so only on request.
@@ -176,7 +179,7 @@ const namesOf = (fields: readonly Field[]) => fields.map(({ name }) => quoteName
 
 /** The sampled values of a field whose events do not name its type in the database. */
 function textsOfUnknownType(field: Field, rows: readonly ConnectRow[]): string[] {
-  if (field.type.kind !== "STRING" || charLengthOf(field.type) !== undefined) return [];
+  if (field.type.kind !== "STRING" || charLengthOf(field.type) !== undefined || textMeaningOf(field.type)) return [];
   return rows
     .map(({ type, row }) => (type ? row?.[indexOfField(type.fields, field.name)] : row?.[field.name]))
     .filter((value) => typeof value === "string");

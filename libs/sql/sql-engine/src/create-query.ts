@@ -5,13 +5,19 @@ import {
   checkReplacement,
   columnsOf,
   type CreateAsSelect,
+  type DataFormat,
+  defaultKeyFormat,
   defineSource,
   formatOf,
   formatStatement,
+  holdsColumns,
+  lacksGracePeriod,
   materializerOf,
   type Name,
   parseStatement,
+  type PersistentPlan,
   planPersistent,
+  type Query,
   type QueryDefinition,
   quoteName,
   replacementProblem,
@@ -21,7 +27,7 @@ import {
   SqlError,
   type StatementOf,
   WithClause,
-  withNullableKey,
+  withGracePeriods,
   withStandardOperators,
 } from "@moldau/sql";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
@@ -29,7 +35,7 @@ import { warnOfKeptState, warnOfUncheckedColumns, warnOfUsedTopic } from "./earl
 import { resolveSources } from "./infer-source";
 import { choosePlan, FIRST_PLAN } from "./plan-choices";
 import { warnOfNewerTables, warnOfShortRetention } from "./sampled-warnings";
-import { contextOf, dialectOf, type Session } from "./session";
+import { contextOf, dialectOf, inDialectOf, type Session } from "./session";
 import { planOf } from "./topologies";
 
 /**
@@ -37,13 +43,15 @@ import { planOf } from "./topologies";
  * schemas. With OR REPLACE, `existing` is the source that is replaced, and `running` is the query that writes it. The new query
  * takes over the state of that query, so their plans must be compatible.
  */
-export async function draftCreateAs(statement: CreateAsSelect, text: string, session: Session): Promise<Draft> {
-  const { catalog, ports, properties = {} } = session;
+export async function draftCreateAs(statement: CreateAsSelect, text: string, given: Session): Promise<Draft> {
+  const { catalog, ports, properties = {} } = given;
   const { name, sourceKind: kind } = statement;
-  const query = withStandardOperators(statement.query, contextOf(session));
   const { at } = name;
-  const { existing, skipped } = precedentOf(statement, session);
+  const { existing, skipped } = precedentOf(statement, given);
   if (skipped) return skipped;
+  const running = materializerOf(catalog, name.text);
+  const session = inDialectOf(running, given);
+  const query = storedFormOf(statement.query, session, running);
   if (statement.isMaterializedView)
     session.warn?.(
       "MATERIALIZED VIEW is ksqlDB's synonym of TABLE, whose results can differ from PostgreSQL's. For a view in standard SQL, write CREATE VIEW.",
@@ -51,7 +59,6 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
   const clause = new WithClause(statement);
   const sources = await resolveSources(query, session);
   const first = sources[0]!;
-  const running = materializerOf(catalog, name.text);
   if (running && running.dialect !== dialectOf(session))
     throw new SqlError(
       `Query ${running.id} has another dialect. Set moldau.sql.dialect to '${running.dialect ?? "ksql"}', or drop ${quoteName(name.text)} first.`,
@@ -59,6 +66,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     );
   const choices = running ? (running.plan ?? FIRST_PLAN) : await choosePlan(sources, session);
   const plan = planPersistent(query, sources, contextOf(session), { choices });
+  if (!running) checkKey(plan, session);
   if (plan.kind !== kind)
     throw new SqlError(`The result of this query is a ${plan.kind.toLowerCase()}. Use CREATE ${plan.kind}.`, at);
   const hasKey = columnsOf(plan, "key").length > 0;
@@ -77,13 +85,11 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     partitions: requested.partitions ?? first.partitions,
     replicas: requested.replicas ?? first.replicas,
   };
-  // In the standard dialect, NULL is a group of its own, so the key needs a format that can hold NULL.
-  const groupsNulls = dialectOf(session) === "standard" && query.groupBy.length > 0;
   const keyFormat = formatOf(
     "KEY",
     clause,
     properties,
-    groupsNulls ? { name: "JSON" } : (plan.keyFormat ?? (hasKey ? undefined : first.keyFormat)),
+    running?.sink.keyFormat ?? inheritedKeyFormat(plan, first, session),
   );
   const valueFormat = formatOf("VALUE", clause, properties, first.valueFormat);
   const { columns, window } = plan;
@@ -101,7 +107,9 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     statement: text,
   };
   const defined = defineSource(parts, clause, properties, at);
-  const sink = groupsNulls ? withNullableKey(defined, at) : defined;
+  // A stored query may have wrapped its only key column in an object.
+  const unwrapped = (running?.sink ?? defined).keyFormat.unwrapped;
+  const sink = { ...defined, keyFormat: { ...defined.keyFormat, unwrapped } };
   const { materialization } = plan.into(sink);
 
   if (existing) checkReplacement(existing, sink, at);
@@ -130,7 +138,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, ses
     retentionMs,
     at,
   });
-  const definition = definitionOf(formatStatement(query), sources, session);
+  const definition = { ...definitionOf(formatStatement(query), sources, given), dialect: dialectOf(session) };
   const revision = running && (running.revision ?? 0) + Number(running.select !== definition.select);
   const changeOf = (created: Source): CatalogChange => ({
     kind: "createQuery",
@@ -147,7 +155,7 @@ export async function draftInsert(
   session: Session,
 ): Promise<Draft> {
   const { target } = statement;
-  const query = withStandardOperators(statement.query, contextOf(session));
+  const query = storedFormOf(statement.query, session);
   const clause = new WithClause(statement);
   const sink = sourceOf(session.catalog, target);
   const reject = (reason: string) =>
@@ -169,6 +177,7 @@ export async function draftInsert(
   checkNoLoop(sources, sink.topic, target);
   const choices = await choosePlan(sources, session);
   const plan = planPersistent(query, sources, contextOf(session), { choices });
+  checkKey(plan, session);
   if (plan.kind === "TABLE") throw reject("the result is a table");
   if (startsAtBeginning(session)) await warnOfNewerTables(sources, session);
   plan.into(sink);
@@ -187,6 +196,29 @@ export async function draftInsert(
   };
 }
 
+/** Spells out what the dialect implies, so that the stored text keeps its meaning. A replacement keeps the implied grace of its state. */
+function storedFormOf(written: Query, session: Session, replaced?: QueryDefinition): Query {
+  const query = withStandardOperators(written, contextOf(session));
+  const keepsGrace = replaced && !replaced.sink.view && lacksGracePeriod(parseStatement(replaced.select) as Query);
+  return dialectOf(session) && !keepsGrace ? withGracePeriods(query) : query;
+}
+
+function checkKey({ optionalKey }: PersistentPlan, session: Session): void {
+  if (!optionalKey || !dialectOf(session)) return;
+  throw new SqlError(
+    "This column is NULL in a row without a partner, so it cannot be the key. Select the join's other column as the key, and this one with AS_VALUE.",
+    optionalKey.at,
+  );
+}
+
+/** As in ksqlDB, a result has the key format of its source. Where ksqlDB would reject the groups' columns, the standard dialect takes JSON. */
+function inheritedKeyFormat(plan: PersistentPlan, first: Source, session: Session): DataFormat | undefined {
+  const keys = columnsOf(plan, "key");
+  const inherited = plan.keyFormat ?? (keys.length > 0 ? undefined : first.keyFormat);
+  if (plan.kind !== "TABLE" || !dialectOf(session)) return inherited;
+  return holdsColumns(inherited ?? defaultKeyFormat(session.properties), keys) ? inherited : { name: "JSON" };
+}
+
 /**
  * Rejects a new definition of a table that has rows. A new query knows nothing of the rows in its topic, so it would never delete
  * those that only the former definition has.
@@ -201,8 +233,9 @@ async function checkHasNoRows(table: Source, { name, query }: CreateAsSelect, { 
   );
 }
 
-function startsAtBeginning({ properties }: Session): boolean {
-  return properties?.["auto.offset.reset"] === "earliest";
+/** Whether a new persistent query includes the existing records of its streams. */
+export function startsAtBeginning({ properties }: Pick<Session, "properties">): boolean {
+  return properties?.["auto.offset.reset"] !== "latest";
 }
 
 export function checkNoLoop(sources: readonly Source[], topic: string, { at }: Name): void {

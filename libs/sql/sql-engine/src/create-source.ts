@@ -24,11 +24,12 @@ import {
 } from "@moldau/sql";
 import { afterColumnsOf, capturedColumns, changeFormatOf } from "./captured-table";
 import { type Draft, planStorage, precedentOf, requestedShape } from "./draft";
+import { exactSource } from "./exact-source";
 import { choosePlan } from "./plan-choices";
 import { subjectOf } from "./ports";
 import { warnOfDeclaration } from "./sampled-warnings";
 import { columnsOfSchema, hasSchemas, inUpperCase, planSchemas, registeredSchema, type SchemaUse } from "./schemas";
-import type { Session } from "./session";
+import { dialectOf, type Session } from "./session";
 
 /**
  * Checks CREATE STREAM or CREATE TABLE without changing anything. The draft's `complete` creates the topic and registers its
@@ -81,7 +82,8 @@ export async function draftSource(statement: CreateSource, text: string, session
   const shape = found ?? { partitions: requested.partitions!, replicas: requested.replicas ?? 1 };
   const parts = { name: name.text, kind, topic, ...shape, columns, keyFormat, valueFormat, readOnly, statement: text };
   const format = changeFormat && { ...changeFormat, keySinceMs: captured!.keySinceMs, database: captured!.database };
-  const source = defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at);
+  const defined = defineSource({ ...parts, changeFormat: format, window: clause.window() }, clause, properties, at);
+  const source = dialectOf(session) ? await exactSource(defined, ports, existing) : defined;
   if (existing) {
     checkReplacement(existing, source, at);
     checkHasNoQuery(existing, session, statement);

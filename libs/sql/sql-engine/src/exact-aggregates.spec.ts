@@ -1,8 +1,8 @@
-import { shop, Workbench } from "./testing/workbench";
+import { KSQL, shop, Workbench } from "./testing/workbench";
 
 /** Returns a function that writes one row of a table, and returns the aggregates of all rows as text. */
-async function totalsOf(type: string, aggregates: string) {
-  const bench = await new Workbench().run(`
+async function totalsOf(type: string, aggregates: string, properties = {}) {
+  const bench = await Object.assign(new Workbench(), { properties }).run(`
     CREATE TABLE t (id INT PRIMARY KEY, g INT, x ${type}) WITH (kafka_topic='t', partitions=1, format='JSON');
     CREATE TABLE totals AS SELECT g, ${aggregates} FROM t GROUP BY g;`);
   const set = async (id: number, x: string) => {
@@ -16,14 +16,17 @@ it.each([
   ["DECIMAL(3, 1)", "99.0", "null"],
   ["INT", "2147483647", "-2"],
   ["BIGINT", "9223372036854775807", "-2"],
-])("reports a SUM that overflows %s, and is right again when it fits", async (type, large, overflowed) => {
-  const { bench, set } = await totalsOf(type, "SUM(x), COUNT(*)");
-  await set(1, large);
-  expect(bench.log).toEqual([]);
-  expect(await set(2, large)).toEqual([overflowed, "2"]);
-  expect(bench.log[0]).toMatchObject({ isInexact: true });
-  expect(await set(1, "0")).toEqual([large, "2"]);
-});
+])(
+  "reports a SUM that overflows %s in ksqlDB's dialect, and is right again when it fits",
+  async (type, large, overflowed) => {
+    const { bench, set } = await totalsOf(type, "SUM(x), COUNT(*)", KSQL);
+    await set(1, large);
+    expect(bench.log).toEqual([]);
+    expect(await set(2, large)).toEqual([overflowed, "2"]);
+    expect(bench.log[0]).toMatchObject({ isInexact: true });
+    expect(await set(1, "0")).toEqual([large, "2"]);
+  },
+);
 
 it.each(["1e20", "1e300", "5e-324", "CAST('NaN' AS DOUBLE)", "CAST('-Infinity' AS DOUBLE)"])(
   "keeps no trace of a former %s",
@@ -80,7 +83,7 @@ describe("distinct values in sessions", () => {
       expect((await bench.rowsOf("V")).findLast(([, count]) => count !== null)).toEqual([
         "a",
         values.length,
-        sum,
+        sum || null,
         session.size,
       ]);
     }

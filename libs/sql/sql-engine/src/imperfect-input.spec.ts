@@ -1,5 +1,5 @@
 // Invalid values, new schemas and earlier rows: a result is right, or it has a warning.
-import { shop, type Workbench } from "./testing/workbench";
+import { KSQL, shop, type Workbench } from "./testing/workbench";
 
 const send = (bench: Workbench, topic: string, key: string | null, value: string | Uint8Array) =>
   bench.produce({ topic, key, value, timestampMs: 0, headers: [] });
@@ -13,18 +13,20 @@ it("keeps the valid columns of a source table's row, and reports the others", as
   expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("MAKER") as unknown }]);
 });
 
-it("reports a fraction that an integer column cuts", async () => {
-  const bench = await shop("CREATE STREAM s AS SELECT id, n FROM orders;");
+it("reports a fraction that an integer column of ksqlDB's dialect cuts", async () => {
+  const bench = await shop("CREATE STREAM s AS SELECT id, n FROM orders;", KSQL);
   await send(bench, "orders", "1", '{"n":2.0}');
   expect(bench.log).toEqual([]);
   await send(bench, "orders", "1", '{"n":1.9}');
   expect(bench.log).toMatchObject([{ isKept: true, message: expect.stringContaining("N has fractions") as unknown }]);
 });
 
-it.each(["PROTOBUF", "PROTOBUF_NOSR"])("reports a time in %s that loses digits", async (format) => {
-  const bench =
-    await shop(`CREATE STREAM p (t TIMESTAMP) WITH (kafka_topic='p', partitions=1, value_format='${format}');
-    CREATE STREAM s AS SELECT * FROM p; INSERT INTO p VALUES ('1970-01-01T00:00:00.001');`);
+it.each(["PROTOBUF", "PROTOBUF_NOSR"])("reports a time in %s that loses digits in ksqlDB's dialect", async (format) => {
+  const bench = await shop(
+    `CREATE STREAM p (t TIMESTAMP) WITH (kafka_topic='p', partitions=1, value_format='${format}');
+    CREATE STREAM s AS SELECT * FROM p; INSERT INTO p VALUES ('1970-01-01T00:00:00.001');`,
+    KSQL,
+  );
   expect(bench.log).toEqual([]);
   const bytes = Buffer.from(bench.records[0]!.value as Uint8Array);
   // The record ends with the nanoseconds.
@@ -34,7 +36,7 @@ it.each(["PROTOBUF", "PROTOBUF_NOSR"])("reports a time in %s that loses digits",
 });
 
 it.each([
-  { type: "TIMESTAMP", value: 1000, warnings: 1 },
+  { type: "TIMESTAMP", value: undefined, warnings: 1 },
   { type: "TIMESTAMP(6)", value: 1_000_001, warnings: 0 },
   { type: "STRUCT<seconds BIGINT, nanos INT>", value: [1, 1000], warnings: 0 },
 ])("reads a Protobuf time with a microsecond as $type", async ({ type, value, warnings }) => {
@@ -48,7 +50,7 @@ it.each([
     CREATE STREAM p (t ${type}) WITH (kafka_topic='p', partitions=1, value_format='PROTOBUF');
     CREATE STREAM s WITH (value_format='JSON') AS SELECT t FROM p;`);
   await send(bench, "p", null, Uint8Array.of(0, 0, 0, 0, id, 0, 0x0a, 5, 0x08, 1, 0x10, 0xe8, 0x07));
-  expect(await bench.rowsOf("S")).toEqual([[value]]);
+  expect(await bench.rowsOf("S")).toEqual(value === undefined ? [] : [[value]]);
   expect(bench.log).toHaveLength(warnings);
 });
 

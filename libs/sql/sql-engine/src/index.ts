@@ -1,3 +1,5 @@
+export { startsAtBeginning } from "./create-query";
+export { type FailurePolicy, failurePolicyOf, InvalidRecord } from "./failure-policy";
 export { inferSource, resolveSources } from "./infer-source";
 export { recordOfValues, type RowWriter, rowWriter } from "./insert-values";
 export { kafkaPorts, registryPort } from "./kafka-ports";
@@ -8,18 +10,10 @@ export { type CommandStatement, deleteTopicOf, isCommand, prepare, type PrepareO
 export { codecOf, formatOfRole, type Role, rowSerde } from "./row-serde";
 export { expiredWindowsWarning, timeAt, warnOfNewerTables } from "./sampled-warnings";
 export { typeInUpperCase } from "./schemas";
-export { contextOf, type Session } from "./session";
+export { contextOf, dialectOf, type Session } from "./session";
 export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec";
 export { hasReplacedKey, keyErrorOf } from "./replaced-keys";
-export {
-  entryOfSkipped,
-  failsQuery,
-  failureHandler,
-  planSelect,
-  topologyOf,
-  type TopologyOptions,
-  viewPlanOf,
-} from "./topologies";
+export { entryOfSkipped, failureHandler, planSelect, topologyOf, type TopologyOptions, viewPlanOf } from "./topologies";
 export { updateOfView } from "./update-view";
 export { wideningOfTable, wideningOfView } from "./widen";
 export type { Materialization } from "@moldau/sql";

@@ -21,6 +21,7 @@ import {
   type ViewQuery,
   withRelations,
 } from "@moldau/sql";
+import { exactSource } from "./exact-source";
 import { type Ports, type Sample, subjectOf } from "./ports";
 import type { Role } from "./row-serde";
 import { columnsOfSchema, inUpperCase } from "./schemas";
@@ -117,7 +118,7 @@ export async function inferSource(
     !containsType(type, ({ kind }) => kind === "MAP") &&
     !values.some((each) => each.name === name);
   const hasKey = key.columns.every(isUsable);
-  return {
+  const source: Source = {
     name: topic.toUpperCase(),
     kind: "STREAM",
     topic,
@@ -129,6 +130,7 @@ export async function inferSource(
     isInferred: true,
     statement: "",
   };
+  return exactSource(source, ports);
 }
 
 async function fromRegistry(
@@ -152,7 +154,7 @@ async function fromRegistry(
   };
 }
 
-/** Infers the value columns from JSON samples. A minority of other records is ignored here, and logged when a query reads them. */
+/** Infers the value columns from JSON samples. A minority of other records is ignored here. */
 function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
   const values = samples.flatMap(({ value }) => (value ? [Buffer.from(value).toString()] : []));
   const parsed = values.flatMap((text) => {
@@ -174,8 +176,7 @@ function valueOfSamples(topic: string, samples: readonly Sample[]): Inferred {
   const unwrapped = type.kind !== "STRUCT" || type.fields.length === 0;
   const fields = unwrapped ? [{ name: "ROWVAL", type }] : type.fields;
   return {
-    // The samples of a column may all have been whole numbers by chance.
-    format: { name: "JSON", unwrapped, rejectsFractions: true },
+    format: { name: "JSON", unwrapped },
     columns: inUpperCase(fields).map((field) => ({ ...field, role: "value" })),
   };
 }

@@ -1,6 +1,6 @@
 import { type Command, materializerOf, parseStatement } from "@moldau/sql";
 import { prepare } from "./index";
-import { shop, type Workbench } from "./testing/workbench";
+import { KSQL, shop, type Workbench } from "./testing/workbench";
 
 const COUNTS = "CREATE TABLE t AS SELECT id, COUNT(*) FROM orders GROUP BY id;";
 const MATCHES = "CREATE STREAM t AS SELECT o.id, r.n FROM orders o JOIN returns r WITHIN 1 HOUR ON o.id = r.id;";
@@ -10,9 +10,13 @@ const planOf = ({ catalog }: Workbench) => materializerOf(catalog, "T")!.plan;
 /** Applies a statement as release 2e6674d7 has stored it. */
 async function withFirstPlan(statement: string): Promise<Workbench> {
   const bench = await shop();
-  const command = await prepare(parseStatement(statement), bench.session);
+  const command = await prepare(parseStatement(statement), { ...bench.session, properties: KSQL });
   if (command.kind !== "createQuery") throw new Error("not a query");
-  await bench.apply({ ...command, version: 1, query: { ...command.query, plan: undefined } } satisfies Command);
+  await bench.apply({
+    ...command,
+    version: 1,
+    query: { ...command.query, plan: undefined, properties: {} },
+  } satisfies Command);
   return bench;
 }
 

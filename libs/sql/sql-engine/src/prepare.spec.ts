@@ -119,7 +119,8 @@ describe("columns", () => {
     bench.ports.topics.samples.set("clicks", [record]);
     await bench.run("CREATE STREAM s AS SELECT rowkey, ms + 1 FROM clicks;");
     await bench.produce({ ...record, topic: "clicks", timestampMs: 0, headers: [] });
-    await bench.produce({ ...record, value: '{"ms":1.5}', topic: "clicks", timestampMs: 0, headers: [] });
+    const misfit = { ...record, value: '{"ms":1.5}', topic: "clicks", timestampMs: 0, headers: [] };
+    await expect(bench.produce(misfit)).rejects.toThrow("is not an integer");
     expect(await bench.rowsOf("S")).toEqual([["k", 13]]);
     expect(bench.log).toMatchObject([{ message: expect.stringContaining("is not an integer") }]);
   });
@@ -143,6 +144,7 @@ describe("a type of exponential size", () => {
     bench.ports.topics.samples.set("clicks", [{ key: null, value: Buffer.from('{"ms":12,"user":{"id":1}}') }]);
     await expect(bench.run("CREATE STREAM s AS SELECT rare FROM clicks;")).rejects.toThrow("first and last records");
     await expect(bench.run("CREATE STREAM s AS SELECT user.id FROM clicks;")).rejects.toThrow("Did you mean USER->ID?");
+    bench.properties = { "ksql.fail.on.deserialization.error": "false" };
     await bench.run("CREATE STREAM s AS SELECT ms FROM clicks;");
     for (const value of ['{"ms":1.5}', '{"ms":2.0}']) {
       await bench.produce({ topic: "clicks", key: null, value: Buffer.from(value), timestampMs: 0, headers: [] });

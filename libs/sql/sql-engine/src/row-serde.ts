@@ -2,6 +2,7 @@
 import { BoundedMap } from "@moldau/base";
 import {
   indexOfField,
+  lostMicros,
   type Misfit,
   type MisfitListener,
   resolvedRowSchema,
@@ -9,7 +10,7 @@ import {
   rowSchema,
   schemaOfColumns,
 } from "@moldau/row-formats";
-import { type Field, formatTraits, hasMicros, type Row, type RowCodec, ValueError } from "@moldau/rows";
+import { type DataType, type Field, formatTraits, hasMicros, type Row, type RowCodec, ValueError } from "@moldau/rows";
 import {
   type Codec,
   CodecError,
@@ -39,6 +40,9 @@ import { type RegistryPort, subjectOf } from "./ports";
 export type Role = "key" | "value";
 export type RowSerde = Serde<Row | null>;
 export type Warn = (message: string, details?: Pick<LogEntry, "isInexact" | "column">) => void;
+
+/** `lacksMicros` is the type of the column, if it loses more than nanoseconds. */
+type OnCutTime = (field: string, lacksMicros: DataType | undefined) => void;
 
 /** The most readers that a serde keeps. Producers choose the ids, so their number is not bounded otherwise. */
 const READERS_MAX = 32;
@@ -81,10 +85,12 @@ export function rowSerde(
       `${abbreviate(path.join("->") || columns[0]!.name)} has fractions in topic ${source.topic}, which its integer type cuts. Declare it as DOUBLE or DECIMAL.`,
       { isInexact: true },
     );
-  const onCutTime = (field: string) =>
+  const onCutTime: OnCutTime = (field, lacksMicros) => {
+    if (lacksMicros && formatOfRole(source, role).rejectsMicros) throw lostMicros(lacksMicros);
     warn?.(
       `${abbreviate(field)} has digits in topic ${source.topic} that its type cuts. To keep them, declare it as a STRUCT, such as STRUCT<seconds BIGINT, nanos INT>${source.valueFormat.name === "PROTOBUF" ? ", or as TIMESTAMP(6) or TIME(6) for microseconds" : ""}.`,
     );
+  };
   const format = { ...formatOfRole(source, role), onFraction, onCutTime };
   if (columns.length === 0) return { serialize: () => null, deserialize: () => (role === "key" ? null : []) };
   const check = warn && doubtsOf(source, role, columns, warn);
@@ -174,7 +180,7 @@ class RegistrySerde implements RowSerde {
   private writer: { readonly prefix: Uint8Array; readonly codec: RowCodec } | undefined;
 
   constructor(
-    private readonly format: DataFormat & { readonly onCutTime: (field: string) => void },
+    private readonly format: DataFormat & { readonly onCutTime: OnCutTime },
     private readonly columns: readonly Field[],
     private readonly subject: string,
     private readonly registry: RegistryPort,

@@ -5,6 +5,7 @@ import { createHash, randomUUID } from "node:crypto";
 import type { DataType } from "@moldau/rows";
 import {
   type Catalog,
+  DIALECT,
   type Environment,
   type FunctionRegistry,
   type LogEntry,
@@ -115,9 +116,15 @@ export function planContext(
   };
 }
 
-/** The dialect of new push and persistent queries. Undefined stands for ksqlDB's dialect. */
+/** The dialect of new queries. Undefined stands for ksqlDB's dialect. */
 export function dialectOf({ properties }: Pick<Session, "properties">): Dialect {
-  return properties?.["moldau.sql.dialect"] === "standard" ? "standard" : undefined;
+  return properties?.[DIALECT] === "ksql" ? undefined : "standard";
+}
+
+/** The session for a statement that replaces a query. It has the query's dialect, unless the user has chosen one. */
+export function inDialectOf(replaced: Pick<QueryDefinition, "dialect"> | undefined, session: Session): Session {
+  if (!replaced) return session;
+  return { ...session, properties: { [DIALECT]: replaced.dialect ?? "ksql", ...session.properties } };
 }
 
 /**

@@ -161,6 +161,8 @@ describe("a record that fails", () => {
 
   it("stops the query if the registry is at fault, because every record would be lost", () => {
     const error = Object.create(SchemaRegistryError.prototype) as unknown;
-    expect(failureHandler(jest.fn())({ stage: "deserialization", error } as never)).toBe("fail");
+    expect(failureHandler(jest.fn(), { failsAt: () => false })({ stage: "deserialization", error } as never)).toBe(
+      "fail",
+    );
   });
 });

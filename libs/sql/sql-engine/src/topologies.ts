@@ -2,6 +2,7 @@
 import { isOutage } from "@moldau/extensions";
 import { SchemaRegistryError } from "@moldau/serdes";
 import {
+  FailedExpression,
   type LogEntry,
   parseStatement,
   type PersistentPlan,
@@ -9,7 +10,6 @@ import {
   planPersistent,
   planTransient,
   planView,
-  type Properties,
   type Query,
   type QueryDefinition,
   type QueryTopology,
@@ -21,6 +21,7 @@ import {
   type ViewPlan,
 } from "@moldau/sql";
 import type { RecordFailure, SkippedRecord } from "@moldau/topology";
+import type { FailurePolicy } from "./failure-policy";
 import { FIRST_PLAN } from "./plan-choices";
 import type { RegistryPort } from "./ports";
 import { hasReplacedKey, OtherKey } from "./replaced-keys";
@@ -69,15 +70,15 @@ export function planSelect(query: Query, sources: readonly Source[], session: Se
 
 /**
  * Logs a record that failed, and skips it. The query fails instead during an outage or if the registry is at fault, because every record
- * would be lost, or if one of ksqlDB's properties requests that.
+ * would be lost, after an overflow, or if the policy requires that.
  */
 export function failureHandler(
   log: (entry: LogEntry) => void,
-  properties: Properties = {},
-  { isView = false } = {},
+  policy: FailurePolicy,
 ): (failure: RecordFailure) => "fail" | "continue" {
   return ({ stage, record, error }) => {
     if (error instanceof SchemaRegistryError || (stage !== "processing" && isOutage(error))) return "fail";
+    if (error instanceof FailedExpression) return "fail";
     if (record && hasReplacedKey(error, record)) return "continue";
     const message = error instanceof Error ? error.message : String(error);
     const { topic, partition, offset, value } = record ?? {};
@@ -92,8 +93,8 @@ export function failureHandler(
       isLost: stage === "processing" && !(error instanceof TimestampError),
     });
     // A view that skipped a part of a change would later remove rows that it has never added.
-    if (isView && stage !== "deserialization" && !(error instanceof TimestampError)) return "fail";
-    return failsQuery({ stage, error }, properties) ? "fail" : "continue";
+    if (policy.isView && stage !== "deserialization" && !(error instanceof TimestampError)) return "fail";
+    return policy.failsAt({ stage, error }, topic) ? "fail" : "continue";
   };
 }
 
@@ -105,11 +106,4 @@ const SKIPPED = {
 export function entryOfSkipped({ record, missing }: Pick<SkippedRecord, "record" | "missing">): LogEntry {
   const { topic, partition, offset } = record ?? {};
   return { stage: "processing", kind: `null_${missing}`, message: SKIPPED[missing], topic, partition, offset };
-}
-
-/** Whether the properties request that a query fails instead of skipping the record. */
-export function failsQuery({ stage, error }: Pick<RecordFailure, "stage" | "error">, properties: Properties): boolean {
-  const isSet = (name: string) => properties[name]?.toLowerCase() === "true";
-  if (error instanceof TimestampError) return isSet("ksql.timestamp.throw.on.invalid");
-  return stage === "deserialization" && isSet("ksql.fail.on.deserialization.error");
 }

@@ -224,7 +224,7 @@ it("is dropped with CASCADE, as are the other queries that depend on a source", 
 
 it.each([
   ["ksql", "a!,0 | b!,0"],
-  ["standard", ",2 | b!,"],
+  ["standard", "b!,"],
 ])("gives a MATERIALIZED VIEW the dialect %s of its session", async (dialect, expected) => {
   const bench = await shop();
   bench.properties = { "moldau.sql.dialect": dialect };

@@ -16,7 +16,7 @@ import {
   type StatementOf,
   type ViewQuery,
 } from "@moldau/sql";
-import { contextOf, recordOfValues, resolveSources, type Session } from "@moldau/sql-engine";
+import { contextOf, recordOfValues, type Session } from "@moldau/sql-engine";
 import type { CatalogNeeds, QueryHost } from "./host";
 import { insertsStream } from "./http/inserts-stream";
 import {
@@ -58,6 +58,7 @@ import { TimeSlices } from "./running/time-slices";
 import { limitsOf, querySettingsOf } from "./settings";
 import { asStandardQuery, needsStandardDialect, prepareOverViews } from "./standard/over-views";
 import type { StandardQuery } from "./standard/standard-query";
+import { withWidenedSources } from "./widened-sources";
 
 /** An estimate of the syntax tree and the plan that a running query keeps. */
 const BYTES_PER_CHARACTER = 32;
@@ -255,11 +256,12 @@ export class TransientQueries {
       throw new SqlError(`${path} runs only SELECT and PRINT. Send other statements to /ksql.`, statement.at);
     }
     const prepare = statement.emit ? preparePush : preparePull;
-    const sources = await resolveSources(statement, session);
-    await this.select({ ...exchange, session, sources, isPull: !statement.emit }, (authorized) => ({
-      ...prepare(statement, authorized, services),
-      limit: statement.limit,
-    })).catch(retryInStandardDialect);
+    const run = (sources: Source[]) =>
+      this.select({ ...exchange, session, sources, isPull: !statement.emit }, (authorized) => ({
+        ...prepare(statement, authorized, services),
+        limit: statement.limit,
+      })).catch(retryInStandardDialect);
+    await withWidenedSources(statement, session, { run, canRestart: () => !response.headersSent });
   }
 
   /** Authorizes a SELECT, waits until new views among its sources have a result, and then prepares and runs it. */

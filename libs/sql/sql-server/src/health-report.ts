@@ -1,5 +1,6 @@
 import type { WorkloadReport } from "@moldau/extensions";
 import { reportToCluster } from "@moldau/services-kit";
+import { DIALECT, type QueryDefinition } from "@moldau/sql";
 import type { HostedQuery } from "./persistent/hosted-query";
 import { topicsOfQuery } from "./security/authorizer";
 import type { SqlNode } from "./sql-node";
@@ -32,6 +33,11 @@ export function reportHealth({ settings, store, runner }: SqlNode, failed: Promi
   });
 }
 
+/** Whether the query has ksqlDB's dialect only because that was the default when it was created. A source table computes nothing. */
+function keepsFormerDialect({ kind, dialect, properties }: QueryDefinition): boolean {
+  return kind !== "SOURCE" && dialect === undefined && !(DIALECT in properties);
+}
+
 function workloadOf(hosted: HostedQuery): WorkloadReport {
   const { query, plan } = hosted;
   const changelogs = plan?.subtopologies.flatMap(({ stores }) => stores.flatMap(({ changelog }) => changelog ?? []));
@@ -48,6 +54,7 @@ function workloadOf(hosted: HostedQuery): WorkloadReport {
     rate,
     lag,
     errors: failedRecords,
+    formerDefaults: keepsFormerDialect(query) ? "ksqlDB's dialect" : undefined,
     ...topicsOfQuery(query),
   };
 }

@@ -7,7 +7,7 @@ export const RESULT_ROWS_MAX = 500;
 /** POST sql; the response consists of lines of `ScriptEvent`. Closing the connection stops the script. */
 export interface ScriptRequest {
   script: string;
-  /** The initial value of `auto.offset.reset`. */
+  /** The `auto.offset.reset` of push queries, unless the script sets it. */
   offsetReset: "earliest" | "latest";
 }
 

@@ -49,6 +49,8 @@ export interface WorkloadReport extends Partial<
   lagSeconds?: number | undefined;
   /** Records and attempts that have failed since the process started. */
   errors: number;
+  /** The defaults of an earlier release that it keeps, as a phrase such as "ksqlDB's dialect". `moldau doctor` lists them. */
+  formerDefaults?: string | undefined;
 }
 
 /** A node of the pipeline's graph. A figure is null if it is unknown or does not apply. */
@@ -72,6 +74,8 @@ export interface PipelineStage {
   /** These topics and groups belong to the stage, and are not stages themselves. */
   internalTopics: string[];
   internalGroups: string[];
+  /** The defaults of an earlier release that a query or a connector keeps. */
+  formerDefaults?: string;
   /** The processes of a `service`. */
   processes?: { instance: string; state: "up" | "failed" | "stopped" | "silent" }[];
 }

@@ -172,7 +172,8 @@ export class Site implements Side {
     const own = { PATH: process.env["PATH"], HOME: this.folder, MOLDAU_ADMIN: `http://127.0.0.1:${this.ports.admin}` };
     return {
       cwd: this.folder,
-      env: { ...own, KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest" },
+      // The dialect is the release's default, and the upgrade step for programs that rely on it.
+      env: { ...own, KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest", KSQL_MOLDAU_SQL_DIALECT: "ksql" },
     };
   }
 

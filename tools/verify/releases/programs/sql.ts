@@ -31,14 +31,17 @@ const QUERIES = [
   "SELECT COUNT(*), SUM(quantity), MAX(quantity) FROM sales WHERE id = 9",
 ];
 
+/** The release's default, and the upgrade step for programs that rely on it. */
+const DIALECT = { "moldau.sql.dialect": "ksql" };
+
 async function execute(ksql: string): Promise<void> {
-  const response = await request("sql", "POST /ksql", { ksql });
+  const response = await request("sql", "POST /ksql", { ksql, streamsProperties: DIALECT });
   if (!response.ok) throw new Error(await response.text());
 }
 
 /** The types and the rows as text, or the status of an error. */
 async function select(sql: string): Promise<string> {
-  const properties = { "auto.offset.reset": "earliest" };
+  const properties = { "auto.offset.reset": "earliest", ...DIALECT };
   const response = await request("sql", "POST /query-stream", { sql: `${sql};`, properties });
   if (!response.ok) return `status ${response.status}`;
   const [header, ...lines] = (await response.text()).trim().split("\n");

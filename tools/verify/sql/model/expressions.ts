@@ -133,7 +133,7 @@ export class Expressions {
     ]);
   }
 
-  /** Standard SQL has the exact product or an error. An expression that fails is NULL in Moldau, and ksqlDB wraps. */
+  /** Standard SQL has the exact product or an error. ksqlDB wraps around. */
   private overflow(): Sql {
     if (!this.random.chance(0.15)) return this.integer(1);
     const value = this.column("quantity");
@@ -142,8 +142,7 @@ export class Expressions {
       standard: exact,
       imitation: sql`((${exact} + 2147483648) % 4294967296 - 2147483648)`,
     });
-    const duckdb = departing("overflow", { standard: wrapped, imitation: sql`TRY_CAST(${exact} AS INT)` });
-    return spelled({ moldau: sql`(${value} * 200000000)`, duckdb });
+    return spelled({ moldau: sql`(${value} * 200000000)`, duckdb: wrapped });
   }
 
   private comparison(depth: number): Sql {

@@ -33,7 +33,15 @@ const http = new HttpClient({ isDirect: true });
 function post(url: string, ksql: string, signal?: AbortSignal): Promise<IncomingMessage> {
   const accept = url.endsWith("/query") ? "application/vnd.ksqlapi.delimited.v1" : "application/json";
   const headers = { accept, "content-type": "application/json", "moldau-inline-warnings": "true" };
-  return http.open({ method: "POST", url: new URL(url), headers, body: JSON.stringify({ ksql }), signal });
+  // A push query would start at the end of its streams.
+  const streamsProperties = url.endsWith("/query") ? { "auto.offset.reset": "earliest" } : {};
+  return http.open({
+    method: "POST",
+    url: new URL(url),
+    headers,
+    body: JSON.stringify({ ksql, streamsProperties }),
+    signal,
+  });
 }
 
 /** A finite or push query, and its rows so far. */

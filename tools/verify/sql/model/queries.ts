@@ -20,6 +20,8 @@ export interface Query {
   readonly isOrdered?: boolean;
   /** A condition that finds every row of the persistent table by its key. */
   readonly lookup?: string | undefined;
+  /** Whether it groups by one expression, so that the key of a record cannot hold the group of NULL. */
+  readonly hasBareKey?: boolean | undefined;
   /** The index of `COUNT(*)`, if groups can lose all their rows. */
   readonly countColumn?: number | undefined;
 }
@@ -163,6 +165,7 @@ export class Queries {
       needsLaterRecords: input.needsLaterRecords,
       isTable: true,
       text: sql`SELECT ${selected(keys, aggregates)} FROM ${input.from} ${where} GROUP BY ${list(keys)}${having}`,
+      hasBareKey: keys.length === 1,
       countColumn: input.isTable ? keys.length : undefined,
       lookup: keys.length === 1 && keys[0]!("push") === "a.id" ? this.allKeys("k0") : undefined,
     };
@@ -206,6 +209,7 @@ export class Queries {
       kind: `${shape} window`,
       forms: isFinal ? CONTINUOUS : ALL,
       isTable: true,
+      hasBareKey: keys.length === 1,
       ...(isFinal && { emit: "FINAL", closed, needsLaterRecords: true }),
       text: spelled({
         moldau: sql`SELECT ${columns} FROM ${input.from} WINDOW ${shape} (${size}${options}) ${where} GROUP BY ${list(keys)}`,

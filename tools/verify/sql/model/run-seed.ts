@@ -13,7 +13,7 @@ import { PersistentQuery, runFinite, TransientQuery } from "./forms";
 import { SourceWriter } from "./producers";
 import { COPIES, Queries, type Query } from "./queries";
 import { COLUMNS, Reference } from "./reference";
-import type { Form } from "./sql-text";
+import type { Dialect, Form } from "./sql-text";
 import { type Observed, type Verdict, verdictOf } from "./verdict";
 import { drawWorkload, type Event, PHASES, type Workload } from "./workload";
 
@@ -40,6 +40,7 @@ interface Check {
   readonly number: number;
   readonly query: Query;
   readonly form: Form;
+  readonly dialect: Dialect;
   /** It starts before the writes of this phase, or after all of them. */
   readonly phase: number;
   push?: TransientQuery;
@@ -58,12 +59,21 @@ const POLLS_PER_PASS = 8;
 const NODE_FLAGS = ["--no-opt"];
 const PROCESSING_LOG = "processing-log";
 
+/** Odd seeds have the default settings. */
+const dialectOf = (seed: number): Dialect => (seed % 2 === 1 ? "standard" : "ksql");
+
 export function drawSeed(seed: number, { only, omitsEvents }: SeedOptions): { workload: Workload; checks: Check[] } {
   const random = new SeededRandom(seed);
   const workload = drawWorkload(random, Date.now());
   const queries = new Queries(random, workload);
   const checks = Array.from({ length: QUERIES_PER_SEED }, () => queries.draw()).flatMap((query, index) =>
-    query.forms.map((form) => ({ number: index + 1, query, form, phase: random.pick([0, 0, 1, PHASES]) })),
+    query.forms.map((form) => ({
+      number: index + 1,
+      query,
+      form,
+      dialect: dialectOf(seed),
+      phase: random.pick([0, 0, 1, PHASES]),
+    })),
   );
   return {
     workload: omitsEvents ? { ...workload, events: [] } : workload,
@@ -89,6 +99,8 @@ export async function runSeed(seed: number, cluster: LocalCluster, options: Seed
       KSQL_KSQL_SCHEMA_REGISTRY_URL: clients.registryUrl,
       KSQL_KSQL_SERVICE_ID: serviceId,
       KSQL_KSQL_LOGGING_PROCESSING_TOPIC_NAME: PROCESSING_LOG,
+      KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: undefined,
+      KSQL_MOLDAU_SQL_DIALECT: dialectOf(seed) === "ksql" ? "ksql" : undefined,
     };
     servers.push(
       await ServerProcess.start(bootstrap, join(folder, `${servers.length}`), env, [
@@ -230,7 +242,7 @@ class Run {
   }
 
   private async verdictOf(
-    { query, form, push, persistent }: Check,
+    { query, form, dialect, push, persistent }: Check,
     reference: Reference,
     { log, pulls }: { log: string[]; pulls: boolean },
   ): Promise<Verdict> {
@@ -238,7 +250,7 @@ class Run {
     const observed: Observed =
       push?.observed() ??
       (await (persistent?.observe(this.admin, log, pulls ? url : undefined) ?? runFinite(url, query.text("finite"))));
-    return verdictOf(query, form, observed, reference);
+    return verdictOf(query, { form, dialect }, observed, reference);
   }
 
   private async processingLog(): Promise<string[]> {

@@ -7,7 +7,6 @@
 export const DEPARTURES = {
   comparisonWithNull: /a comparison with NULL is false/,
   concatenationWithNull: /\|\| is CONCAT/,
-  overflow: /overflows INTEGER/,
   wrapping: /wraps around|wrapped around/,
   aggregateOfNothing: /(AVG|SUM) is 0 instead of NULL/,
   variance: /STDDEV_SAMP returns the variance/,
@@ -15,6 +14,9 @@ export const DEPARTURES = {
   emptyGroup: /a group stays in the result/,
 } as const;
 export type Departure = keyof typeof DEPARTURES;
+
+/** The standard dialect is the default, and has no departures. */
+export type Dialect = "standard" | "ksql";
 
 export type Form = "finite" | "push" | "persistent";
 /** One of Moldau's forms, or DuckDB with the departures that it imitates. */

@@ -1,6 +1,6 @@
 import type { Query } from "./queries";
 import type { Rows } from "./reference";
-import { departing, type Form } from "./sql-text";
+import { departing, type Dialect, type Form } from "./sql-text";
 import { type Observed, verdictOf } from "./verdict";
 
 const [TEA, RICE] = [
@@ -19,10 +19,21 @@ const query: Query = {
   text: departing("aggregateOfNothing", { standard: "SUM(bonus)", imitation: "imitation" }),
 };
 
-async function outcomeOf(form: Form, rows: Rows, more: Partial<Observed> & { bonuses?: Rows } = {}): Promise<string> {
+async function outcomeOf(
+  form: Form,
+  rows: Rows,
+  more: Partial<Observed> & { bonuses?: Rows; dialect?: Dialect } = {},
+): Promise<string> {
   const results: Record<string, Rows> = { "SUM(bonus)": [TEA, RICE], imitation: WITH_ZERO };
   const reference = { rows: async (text: string) => results[text] ?? more.bonuses ?? [] };
-  return (await verdictOf(query, form, { results: { rows }, reports: [], ...more }, reference)).outcome;
+  return (
+    await verdictOf(
+      query,
+      { form, dialect: more.dialect ?? "ksql" },
+      { results: { rows }, reports: [], ...more },
+      reference,
+    )
+  ).outcome;
 }
 
 describe.each<[Form, string[]]>([
@@ -55,6 +66,25 @@ it("accepts a departure only with its own report, and never from a finite query"
   expect(await outcomeOf("finite", WITH_ZERO, { reports: [ZERO_SUM] })).toBe("failed");
 });
 
+it("accepts no departure in the standard dialect, with or without a report", async () => {
+  expect(await outcomeOf("push", WITH_ZERO, { reports: [ZERO_SUM], dialect: "standard" })).toBe("failed");
+  expect(await outcomeOf("push", [TEA, RICE], { reports: [ZERO_SUM], dialect: "standard" })).toBe("failed");
+});
+
+it("accepts the loss of the group of NULL only in the topic, for a bare key, and with its report", async () => {
+  const grouped = { ...query, hasBareKey: true, text: departing("nullKey", { standard: "all", imitation: "some" }) };
+  const reference = { rows: async (text: string) => (text === "all" ? [TEA, RICE] : [TEA]) };
+  const outcomeWith = async (scan: Rows, reports: string[], hasBareKey = true) => {
+    const [kind, results] = [{ form: "persistent", dialect: "standard" } as const, { topic: [TEA], scan }];
+    return (await verdictOf({ ...grouped, hasBareKey }, kind, { results, reports }, reference)).outcome;
+  };
+  const reports = ["Topic T lacks a group whose key is NULL"];
+  expect(await outcomeWith([TEA, RICE], reports)).toBe("reported");
+  expect(await outcomeWith([TEA], reports)).toBe("failed");
+  expect(await outcomeWith([TEA, RICE], [])).toBe("failed");
+  expect(await outcomeWith([TEA, RICE], reports, false)).toBe("failed");
+});
+
 it("accepts only the error for a field that no record has", async () => {
   const error = "Column A.BONUS cannot be resolved.";
   expect(await outcomeOf("finite", [], { error })).toBe("reported");
@@ -70,7 +100,14 @@ it("accepts either of two departures that give the same result, but only with it
     followed.includes("aggregateOfNothing") || followed.includes("nullKey") ? "imitation" : "standard";
   const reference = { rows: async (statement: string) => (statement === "imitation" ? [TEA] : [TEA, RICE]) };
   const outcomeWith = async (...reports: string[]) =>
-    (await verdictOf({ ...query, text }, "push", { results: { rows: [TEA] }, reports }, reference)).outcome;
+    (
+      await verdictOf(
+        { ...query, text },
+        { form: "push", dialect: "ksql" },
+        { results: { rows: [TEA] }, reports },
+        reference,
+      )
+    ).outcome;
   expect(await outcomeWith(ZERO_SUM)).toBe("reported");
   expect(await outcomeWith("A row was skipped, because a GROUP BY expression is NULL.")).toBe("reported");
   expect(await outcomeWith(EMPTY_GROUP)).toBe("failed");

@@ -1,7 +1,7 @@
 // Compares what one form of a query has returned with DuckDB's result.
 import type { Query } from "./queries";
 import type { Reference, Rows } from "./reference";
-import { type Departure, DEPARTURES, type Form } from "./sql-text";
+import { type Departure, DEPARTURES, type Dialect, type Form } from "./sql-text";
 
 export interface Observed {
   /** Each way to read the result: a persistent table has its topic, a scan and a lookup. */
@@ -42,10 +42,20 @@ function subsetsOf<T>(values: readonly T[]): T[][] {
   return all.sort((a, b) => a.length - b.length);
 }
 
-/** The departures that can change the result of this form. A finite query only has NULL in place of an overflow. */
-function departuresOf(query: Query, form: Form): Departure[] {
-  const used = (Object.keys(DEPARTURES) as Departure[]).filter((each) => query.text([each]) !== query.text([]));
-  if (form === "finite") return used.filter((each) => each === "overflow");
+const NULL_GROUP = /lacks a group whose key is NULL/;
+
+const canDepart = (query: Query, departure: Departure) => query.text([departure]) !== query.text([]);
+
+/** Whether the text reports a product of the model that does not fit an INTEGER. */
+function isOverflow(text: string): boolean {
+  const product = Number(/(-?\d+) overflows INTEGER; CAST/.exec(text)?.[1]);
+  return Math.abs(product) >= 2 ** 31 && product % 200_000_000 === 0;
+}
+
+/** The departures that can change the result. `departs` is set for the push and persistent queries of ksqlDB's dialect. */
+function departuresOf(query: Query, departs: boolean): Departure[] {
+  if (!departs) return [];
+  const used = (Object.keys(DEPARTURES) as Departure[]).filter((each) => canDepart(query, each));
   return query.countColumn === undefined ? used : [...used, "emptyGroup"];
 }
 
@@ -59,20 +69,26 @@ function withoutEmptyGroups(rows: Rows, countColumn: number): Rows {
 }
 
 /** No record of the workload is late, unreadable in a used column, or lost, so any other report is a false alarm. */
-function hasCause(report: string, query: Query, form: Form): boolean {
-  if (form !== "finite" && report.startsWith("As in ksqlDB")) return true;
+function hasCause(report: string, query: Query, departs: boolean): boolean {
+  if (departs && report.startsWith("As in ksqlDB")) return true;
   if (DEPARTURES.nullKey.test(report) && query.kind.includes("join")) return true;
-  return departuresOf(query, form).some((departure) => DEPARTURES[departure].test(report));
+  return departuresOf(query, departs).some((departure) => DEPARTURES[departure].test(report));
 }
 
 export async function verdictOf(
   query: Query,
-  form: Form,
+  { form, dialect }: { form: Form; dialect: Dialect },
   observed: Observed,
   reference: Pick<Reference, "rows">,
 ): Promise<Verdict> {
   const { results, reports, error } = observed;
-  const departures = departuresOf(query, form);
+  const departs = dialect === "ksql" && form !== "finite";
+  const departures = departuresOf(query, departs);
+  // The error that stops a persistent query is in the processing log.
+  const errors =
+    form === "persistent" ? reports.filter((report) => report.includes('"kafkaStreamsThreadError":{')) : [error ?? ""];
+  if (!departs && canDepart(query, "wrapping") && errors.some(isOverflow))
+    return { outcome: "reported", cause: "overflow" };
   if (error !== undefined) {
     // The sample has all records of these small topics, so a field is unknown only while no record has it.
     const isUnknownField =
@@ -81,12 +97,17 @@ export async function verdictOf(
       (await reference.rows(`SELECT 1 FROM ${query.inferredFrom} WHERE bonus IS NOT NULL`)).length === 0;
     return isUnknownField ? { outcome: "reported", cause: "unknown field" } : { outcome: "failed", why: error };
   }
-  const falseAlarm = reports.find((report) => !hasCause(report, query, form));
+  const isNullGroup = (report: string) =>
+    !departs && form === "persistent" && query.hasBareKey === true && NULL_GROUP.test(report);
+  const falseAlarm = reports.find((report) => !isNullGroup(report) && !hasCause(report, query, departs));
   if (falseAlarm !== undefined) return { outcome: "failed", why: `a report without a cause: ${falseAlarm}` };
 
   async function differenceWith(followed: readonly Departure[]): Promise<string | undefined> {
-    const expected = await reference.rows(query.text(followed));
+    const whole = await reference.rows(query.text(followed));
     for (const [name, rows] of Object.entries(results)) {
+      // Only the topic may lack the group, and only after its report.
+      const lacksNulls = name === "topic" && reports.some(isNullGroup);
+      const expected = lacksNulls ? await reference.rows(query.text(["nullKey"])) : whole;
       const actual = followed.includes("emptyGroup") ? withoutEmptyGroups(rows, query.countColumn!) : rows;
       const difference = differenceOf({ actual, expected }, query.isOrdered === true);
       if (difference !== undefined) return `${name}: ${difference}`;
@@ -99,6 +120,7 @@ export async function verdictOf(
   let silent: Departure[] | undefined;
   for (const followed of subsetsOf(departures)) {
     if ((await differenceWith(followed)) !== undefined) continue;
+    if (reports.some(isNullGroup)) return { outcome: "reported", cause: "nullGroup" };
     if (followed.length === 0) return { outcome: "equal" };
     if (followed.every(isReported)) return { outcome: "reported", cause: followed[0]! };
     silent ??= followed.filter((departure) => !isReported(departure));

@@ -9,7 +9,7 @@ import { qualifiedName, type Row, type TableEvents, type TableId } from "@moldau
 import { Placeholder } from "@moldau/connectors-kit";
 import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
-import { type ColumnType, columnType, unknownType } from "../types/column-type";
+import { type ColumnType, columnType, DISGUISED_TYPES, unknownType } from "../types/column-type";
 import { parseArray } from "../types/literals";
 import { defaultValue, emptyValue } from "../types/substitutes";
 import type { TableScope } from "./task-scope";
@@ -194,10 +194,12 @@ export class CapturedTable {
 
   private createEvents(): TableEvents {
     const { namespace, name, ancestors, key, current } = this.table;
-    const columns = this.columns.map(({ name, schema, typeName, placeholder, type: { length, scale, asKey } }) => {
+    const columns = this.columns.map(({ name, schema, typeName, placeholder, type }) => {
+      const { kind, length, scale, asKey } = type;
+      const baseType = this.scope.config.capture && DISGUISED_TYPES.has(kind) ? kind : undefined;
       const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
       const isComputed = current.unsent.some((each) => each.name === name);
-      return { name, schema, typeName, placeholder, length, scale, isComputed, asKey: key };
+      return { name, schema, typeName, placeholder, length, scale, isComputed, baseType, asKey: key };
     });
     return this.scope.capture.table({ namespace, name, ancestors, columns, primaryKey: key });
   }

@@ -36,10 +36,21 @@ const text = (schema: Schema): Representation<string> => ({ schema, convert: (va
 const semantic = (name: string) => ({ name: `io.debezium.data.${name}`, version: 1 });
 const vectorOf = (value: string): number[] => value.slice(1, -1).split(",").map(Number);
 
+const RANGE_TYPES = ["int4range", "int8range", "numrange", "daterange", "tsrange", "tstzrange"];
 const STRING_TYPES = [
   ...["text", "varchar", "bpchar", "char", "name", "citext", "isbn", "inet", "cidr", "macaddr", "macaddr8"],
-  ...["int4range", "int8range", "numrange", "daterange", "tsrange", "tstzrange"],
+  ...RANGE_TYPES,
 ];
+
+/** The kinds whose schemas are those of text, JSON or bytes, although they have other operators. */
+export const DISGUISED_TYPES: ReadonlySet<string> = new Set([
+  ...RANGE_TYPES,
+  "isbn",
+  "macaddr",
+  "macaddr8",
+  "hstore",
+  "unknown",
+]);
 
 /** The types that depend on neither the configuration nor a modifier. */
 const fixedTypes = new Map<string, Representation<string>>([

@@ -1,7 +1,13 @@
 // The checks of `moldau doctor`. It repeats the health checks, and adds those of the setup: listeners, clocks, replication
 // settings, placement, open files and the limits of tenants. The command collects the facts, and this file only judges them.
 
-import { type HealthCheckName, type HealthFinding, type Tenant, TENANT_LIMIT_OPTIONS } from "@moldau/extensions";
+import {
+  type HealthCheckName,
+  type HealthFinding,
+  type PipelineStage,
+  type Tenant,
+  TENANT_LIMIT_OPTIONS,
+} from "@moldau/extensions";
 import { type Diagnosis, diagnosis, finding } from "@moldau/problems";
 import type { Health } from "../cluster/health";
 import { fixOf } from "../cluster/health-checks";
@@ -45,6 +51,8 @@ export interface DoctorFacts {
   processes: readonly ProcessFacts[];
   /** The tenants that this user may see. */
   tenants?: readonly Tenant[] | undefined;
+  /** The stages of the pipeline that this user may see. */
+  stages?: readonly Pick<PipelineStage, "kind" | "name" | "formerDefaults">[] | undefined;
 }
 
 /** Larger differences make timestamps, retention and transaction timeouts hard to explain. */
@@ -79,6 +87,7 @@ export function diagnose(facts: DoctorFacts): Diagnosis[] {
     ...quorum(facts),
     ...openFiles(facts.processes),
     ...tenantLimits(facts),
+    ...formerDialects(facts),
   ];
 }
 
@@ -202,6 +211,12 @@ function openFiles(processes: readonly ProcessFacts[]): Diagnosis[] {
   return findings.length > 0
     ? findings
     : [{ check, level: "ok", message: `${processes.length} processes are far below their limit` }];
+}
+
+function formerDialects({ stages = [] }: DoctorFacts): Diagnosis[] {
+  return stages.flatMap(({ kind, name, formerDefaults }) =>
+    kind === "query" && formerDefaults ? diagnosis("query-keeps-former-defaults", { name, formerDefaults }) : [],
+  );
 }
 
 function tenantLimits({ tenants = [] }: DoctorFacts): Diagnosis[] {

@@ -100,7 +100,7 @@ function workloadStage(
   group: GroupFacts | undefined,
   isRunning: boolean,
 ): Stage {
-  const { name, detail, reads, writes, clientId, state, isPartial } = parts[0]!;
+  const { name, detail, reads, writes, clientId, state, isPartial, formerDefaults } = parts[0]!;
   const isQuery = service.kind === "sql";
   const stage = isQuery
     ? newStage(
@@ -116,7 +116,7 @@ function workloadStage(
   stage.clientIds = [clientId ?? service.clientId, ...(group?.clientIds ?? [])];
   // A task that has failed is no longer a member of its group.
   if (!isQuery) stage.clientIds.push(`connector-consumer-${name}-0`);
-  Object.assign(view, { detail, reads: [...reads], writes: [...writes] });
+  Object.assign(view, { detail, reads: [...reads], writes: [...writes] }, formerDefaults && { formerDefaults });
   view.internalGroups = [...declarationOfWorkload(parts[0]!).groups];
   stage.workload = idOfWorkload(service, name);
   stage.isPartial = isPartial;

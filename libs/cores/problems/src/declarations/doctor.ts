@@ -107,6 +107,18 @@ export const DOCTOR_PROBLEMS = {
     remedy: "Set the missing options with `moldau tenant alter NAME`.",
     page: "security/tenants.md#limits",
   },
+  "query-keeps-former-defaults": {
+    check: "queries",
+    level: "warning",
+    text: ({ name, formerDefaults }: { name: string; formerDefaults: string }) =>
+      `query ${name} keeps ${formerDefaults}, whose results can differ from standard SQL`,
+    fix: () =>
+      "drop its result with DELETE TOPIC and create it again; to keep the dialect, repeat its statement with OR REPLACE after SET 'moldau.sql.dialect' = 'ksql'",
+    cause: "A persistent query was created when ksqlDB's dialect was the default, and keeps that dialect.",
+    remedy:
+      "Drop its result with `DELETE TOPIC` and create it again. To keep the dialect, repeat its statement with `OR REPLACE` after `SET 'moldau.sql.dialect' = 'ksql'`.",
+    page: "sql/expressions.md#standard-sql-and-ksqldb",
+  },
   "open-files-exhausted": {
     ...FILE_LIMIT,
     level: "error",

@@ -48,6 +48,24 @@ export const WORKLOAD_INCIDENTS = {
     cause: "A value has overflowed, was cut or could not be computed. The processing log names it.",
     remedy: "Create the result again with a larger type or, when all values fit, run `RESUME` for the query.",
   },
+  null_group: {
+    ...QUERY,
+    text: () => "The table's topic lacks a group whose key is NULL, because its key format cannot hold it.",
+    repair: (query: Query) =>
+      `Create ${query.sink} again with COALESCE in GROUP BY, or exclude the rows with WHERE and run ${resume(query)}.`,
+    cause:
+      "A `GROUP BY` expression is NULL, which the key format cannot hold. Pull queries return the group, but readers of the topic lack it.",
+    remedy: "Create the table again with `COALESCE` in `GROUP BY`, or exclude the rows with `WHERE` and run `RESUME`.",
+    page: "sql/expressions.md#keys-and-null",
+  },
+  late_row: {
+    ...QUERY,
+    text: () => "Records were dropped, because they came after the GRACE PERIOD. The processing log lists them.",
+    repair: (query: Query) =>
+      `Create ${query.sink} again with a longer GRACE PERIOD or, to accept the loss, run ${resume(query)}.`,
+    cause: "Records were dropped, because they came after the `GRACE PERIOD` of a window or a join.",
+    remedy: "Create the result again with a longer `GRACE PERIOD` or, to accept the loss, run `RESUME` for the query.",
+  },
   missing_column: {
     ...QUERY,
     text: verbatim,

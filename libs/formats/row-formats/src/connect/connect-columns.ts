@@ -26,7 +26,7 @@ import {
   withoutMicros,
 } from "@moldau/rows";
 import { DEFAULT_PRECISION, mapFields } from "../binding";
-import { fromBase64 } from "../bytes";
+import { fromBase64, textOf } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
 import { charLengthOf, labelsOf, logicalTypeIn, meaningOf, textMeaningOf } from "../meanings";
 import { checkedInteger } from "../scalars";
@@ -127,6 +127,9 @@ export function columnReader(
 function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits | undefined): Conversion | undefined {
   const logical = logicalTypeIn(from);
   if (logical) return logicalConversion(logical, to);
+  // A connector sends a type that it does not know as the bytes of its text.
+  if (from.kind === "BYTES" && to.kind === "STRING" && textMeaningOf(from))
+    return (bytes) => textOf(bytes as Uint8Array);
   if (isReal(to) ? from.kind === "DOUBLE" : meaningOf(from) === "float" && to.kind === "DOUBLE")
     return (value) => Math.fround(value as number);
   if (from.kind === "STRING" && to.kind !== "STRING") return connectJsonReader(to);

@@ -14,12 +14,12 @@ import {
 import { type Json, JsonNumber, parseJson, printJson } from "@moldau/schema-language";
 import { inField } from "../conversion";
 import type { Misfit, MisfitListener } from "../misfit";
-import { checkedInteger, parseScalar } from "../scalars";
+import { checkedInteger, parseExactScalar, parseScalar } from "../scalars";
 
 /** Takes a result of either parser. */
 type Reader = (json: unknown) => Value;
 
-export interface JsonOptions extends Pick<RowFormat, "rejectsFractions"> {
+export interface JsonOptions extends Pick<RowFormat, "rejectsFractions" | "rejectsMicros"> {
   /** Called for a part that is read without an error, but not faithfully: a field without a column, or a non-string in a STRING. */
   readonly onMisfit?: MisfitListener | undefined;
   /** Called when an integer column cuts a fraction. */
@@ -112,6 +112,7 @@ function readerOf(type: DataType, options: JsonOptions): Reader {
       return (json) => {
         if (json === null) return null;
         if (Number.isSafeInteger(json)) return checkedInteger(type, (json as number) + 0);
+        if (typeof json === "string" && options.rejectsMicros) return parseExactScalar(type, json);
         if (!(json instanceof JsonNumber)) return fromText(type, json);
         const number = Decimal.parse(json.text);
         const whole = number.toBigInt();

@@ -81,17 +81,17 @@ class ScriptSession {
 
   constructor(
     private readonly parts: ScriptRun,
-    offsetReset: string,
-  ) {
-    this.properties.set("auto.offset.reset", offsetReset);
-  }
+    /** Where push queries start, unless the script sets that. Persistent queries keep the server's default. */
+    private readonly offsetReset: string,
+  ) {}
 
   async run({ at, ksql, statement, variables }: Step): Promise<void> {
     const { parts, properties, commandSequenceNumber } = this;
     const { sql, events, signal } = parts;
     if (statement.kind === "define" || statement.kind === "undefine") return;
     if (statement.kind === "unset") return void properties.delete(statement.name.text);
-    const streamsProperties = Object.fromEntries(properties);
+    const start = statement.kind === "query" && { "auto.offset.reset": this.offsetReset };
+    const streamsProperties = { ...start, ...Object.fromEntries(properties) };
     const body = {
       ksql: ksql.replace(/;?$/, ";"),
       streamsProperties,

@@ -11,6 +11,7 @@ import {
 import {
   deleteTopicOf,
   failureHandler,
+  failurePolicyOf,
   memoryPorts,
   prepare,
   recordOfValues,
@@ -77,7 +78,7 @@ export class LocalEngine {
     for (const query of this.catalog.queries.values()) {
       if (query.isPaused) continue;
       const { topology } = topologyOf(query, { ...this.options, registry: this.ports.registry, log });
-      const onFailure = failureHandler(log, query.properties);
+      const onFailure = failureHandler(log, failurePolicyOf(query));
       const start = this.options.isDistributed
         ? this.startPartitioned(query, topology, onFailure)
         : startSingle(query, topology, onFailure);

@@ -2,13 +2,15 @@ import { readdir, readFile, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setImmediate } from "node:timers/promises";
 import { decodeFile } from "@moldau/base";
-import type { FunctionRegistry } from "@moldau/sql";
+import { DIALECT, type FunctionRegistry } from "@moldau/sql";
 import { runQueryCase } from "./query-case";
-import { readTestFile, type TestCase } from "./test-file";
+import { objectOf, readTestFile, type TestCase } from "./test-file";
 
 export interface RunOptions {
   print(line: string): void;
   readonly functions?: FunctionRegistry | undefined;
+  /** The dialect of the cases that set none. */
+  readonly dialect?: string | undefined;
   /** Makes the run reject after the current case. */
   readonly signal?: AbortSignal;
   /** Runs a case that needs a server. Undefined leaves the case to the runner without a broker. */
@@ -35,8 +37,9 @@ export async function runTestFiles(
   };
   for (const path of paths) {
     for (const file of (await attempt(path, () => filesAt(path))) ?? []) {
-      for (const testCase of (await attempt(file, async () => readTestFile(decodeFile(await readFile(file))))) ?? []) {
-        await attempt(`${file}: ${testCase.name}`, async () => {
+      for (const written of (await attempt(file, async () => readTestFile(decodeFile(await readFile(file))))) ?? []) {
+        await attempt(`${file}: ${written.name}`, async () => {
+          const testCase = options.dialect === undefined ? written : inDialect(written, options.dialect);
           await (options.runCase?.(testCase) ?? runQueryCase(testCase.body, options));
           totals.passed++;
         });
@@ -45,6 +48,11 @@ export async function runTestFiles(
   }
   options.print(`${totals.passed} passed, ${totals.failed} failed`);
   return totals;
+}
+
+export function inDialect(testCase: TestCase, dialect: string): TestCase {
+  const properties = new Map([[DIALECT, dialect], ...objectOf(testCase.body, "properties")]);
+  return { ...testCase, body: new Map([...testCase.body, ["properties", properties]]) };
 }
 
 async function filesAt(path: string): Promise<string[]> {

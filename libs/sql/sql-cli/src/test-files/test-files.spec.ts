@@ -3,9 +3,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readTestFile, runQueryCase, runTestFiles } from "./index";
+import { inDialect } from "./run-test-files";
 
 describe.each(readdirSync(join(__dirname, "testdata")))("%s", (file) => {
-  for (const { name, body } of readTestFile(readFileSync(join(__dirname, "testdata", file), "utf8"))) {
+  for (const written of readTestFile(readFileSync(join(__dirname, "testdata", file), "utf8"))) {
+    const { name, body } = inDialect(written, "ksql");
     const distributed = new Map([["distributed", true], ...body]);
     it(name, () => expect(runQueryCase(distributed)).resolves.toBeUndefined());
   }

@@ -14,6 +14,7 @@ import {
 } from "@moldau/sql";
 import { MemoryStore } from "@moldau/state-store";
 import type { InputRecord } from "@moldau/topology";
+import { failurePolicyOf } from "../failure-policy";
 import { keyErrorOf } from "../replaced-keys";
 import { failureHandler, type TopologyOptions, viewPlanOf } from "../topologies";
 
@@ -59,7 +60,7 @@ export class LocalGraph {
   }
 
   add(query: QueryDefinition, options: TopologyOptions): void {
-    const onFailure = failureHandler(options.log ?? (() => {}), query.properties, { isView: true });
+    const onFailure = failureHandler(options.log ?? (() => {}), failurePolicyOf(query, { isView: true }));
     const view = this.graph.add(viewPlanOf(query, options), query.sink, { onFailure });
     this.remove(query.sink.name);
     this.views.set(query.sink.name, { view, rows: new Map() });

@@ -23,6 +23,7 @@ import {
 } from "@moldau/topology";
 import {
   failureHandler,
+  failurePolicyOf,
   type Materialization,
   memoryPorts,
   prepare,
@@ -176,7 +177,7 @@ export class Workbench {
       cacheBytesMax: 1 << 20,
       idleMsMax: -1,
       committed: this.running.get(started.id)?.task.positions(),
-      onFailure: failureHandler(log, {}, { isView: started.sink.view !== undefined }),
+      onFailure: failureHandler(log, failurePolicyOf(started, { isView: started.sink.view !== undefined })),
     });
     this.running.set(started.id, { task, topics: subtopology.sourceTopics, materialization });
   }
@@ -188,7 +189,10 @@ export const SHOP = `
   CREATE TABLE items (name STRING PRIMARY KEY, price INT, maker INT) WITH (kafka_topic='items', partitions=2, format='JSON');
   CREATE TABLE makers (id INT PRIMARY KEY, city STRING) WITH (kafka_topic='makers', partitions=3, format='JSON');`;
 
+/** The properties that select ksqlDB's dialect. */
+export const KSQL = { "moldau.sql.dialect": "ksql" };
+
 /** A workbench with the sources of `SHOP`, after a script. */
-export function shop(script = ""): Promise<Workbench> {
-  return new Workbench().run(SHOP + script);
+export function shop(script = "", properties?: Session["properties"]): Promise<Workbench> {
+  return Object.assign(new Workbench(), { properties }).run(SHOP + script);
 }

@@ -4,7 +4,7 @@ import { jsonReader } from "@moldau/row-formats";
 import { type Row, Types } from "@moldau/rows";
 import { createForwarder, type Forwarder, HttpError, readBody } from "@moldau/services-kit";
 import { formatStatement, rowFieldsOf } from "@moldau/sql";
-import type { Session } from "@moldau/sql-engine";
+import { dialectOf, type Session } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import { linesOf } from "../http/lines";
 import type { QueryRun } from "../running/query-run";
@@ -28,7 +28,7 @@ export class PeerClient {
     run: QueryRun,
     visit: RowVisitor,
   ): Promise<void> {
-    const dialect = session.properties?.["moldau.sql.dialect"];
+    const dialect = dialectOf(session) ?? "ksql";
     const body = { sql: formatStatement(filterOf(query)), partition, dialect, pin };
     const response = await this.open({ url, path: TABLE_ROWS_PATH, authorization }, body, run);
     try {

@@ -15,7 +15,7 @@ import {
   USE_DUCKDB,
   withStandardOperators,
 } from "@moldau/sql";
-import { contextOf } from "@moldau/sql-engine";
+import { contextOf, dialectOf, failurePolicyOf } from "@moldau/sql-engine";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { QueryRun } from "../running/query-run";
@@ -109,10 +109,10 @@ export async function readRows(
     ...access,
     warn: (message) => run.errors.note(message),
   });
-  const each = decoding(
-    source,
-    { host, errors: run.errors, used, properties: request.session.properties },
-    ({ row, isTombstone }) => (!isTombstone && matches(row) ? visit(row) : undefined),
+  const { session } = request;
+  const policy = failurePolicyOf({ ...session, dialect: dialectOf(session), sources: [source] }, { isPull: true });
+  const each = decoding(source, { host, errors: run.errors, used, policy }, ({ row, isTombstone }) =>
+    !isTombstone && matches(row) ? visit(row) : undefined,
   );
   await reader.scan(spans, run, each);
 }

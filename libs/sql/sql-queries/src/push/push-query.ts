@@ -12,7 +12,16 @@ import {
   SqlError,
   withStandardOperators,
 } from "@moldau/sql";
-import { contextOf, entryOfSkipped, failureHandler, planSelect, warnOfNewerTables } from "@moldau/sql-engine";
+import {
+  contextOf,
+  dialectOf,
+  entryOfSkipped,
+  failureHandler,
+  type FailurePolicy,
+  failurePolicyOf,
+  planSelect,
+  warnOfNewerTables,
+} from "@moldau/sql-engine";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { RecordVisitor } from "../reads/topic-reader";
@@ -54,6 +63,10 @@ function startOf({ sources, settings }: QueryRequest): "earliest" | "latest" {
   return settings.start ?? (sources.every(({ kind }) => kind === "TABLE") ? "earliest" : "latest");
 }
 
+function policyOf({ session, sources }: QueryRequest): FailurePolicy {
+  return failurePolicyOf({ ...session, dialect: dialectOf(session), sources });
+}
+
 function resultsOf({ distinct = false }: Query, request: QueryRequest, run: QueryRun): PushResults {
   const { start, cacheBytesMax } = request.settings;
   const startsWithRows = start === undefined && startOf(request) === "earliest";
@@ -74,7 +87,7 @@ function planStateless(query: Query, request: QueryRequest, { reader, host, rece
     const order = new RowOrder(source, run.errors.count);
     const visit = decoding(
       source,
-      { host, errors: run.errors, recent, used, properties: session.properties },
+      { host, errors: run.errors, recent, used, policy: policyOf(request) },
       ({ row, key, isTombstone }, record) => {
         const isMatch = !isTombstone && matches(row);
         if (source.kind === "STREAM") {
@@ -126,7 +139,7 @@ function planStateful(query: Query, request: QueryRequest, { reader, host }: Ser
         run.errors.note(
           "A row's time is in the future, so it closes no window early. Check the clock of its producer.",
         ),
-      onFailure: failureHandler((entry) => session.log?.(entry), session.properties),
+      onFailure: failureHandler((entry) => session.log?.(entry), policyOf(request)),
       onSkipped: (skipped) => session.log?.(entryOfSkipped(skipped)),
       onLate: ({ timestampMs, streamTimeMs }) => {
         const message =

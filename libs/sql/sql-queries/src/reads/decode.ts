@@ -1,7 +1,7 @@
 import type { IncomingRecord } from "@moldau/client";
 import { TableTruncated, ValueError } from "@moldau/rows";
 import type { Source, UsedColumns } from "@moldau/sql";
-import { failsQuery, hasReplacedKey, type Session, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
+import { type FailurePolicy, hasReplacedKey, InvalidRecord, sourceCodec, type SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { RecordErrors } from "../running/record-errors";
 import type { RecentRows } from "./recent-rows";
@@ -9,7 +9,9 @@ import type { RecordVisitor } from "./topic-reader";
 
 const NO_KEY = "a row of a table needs a key";
 
-interface DecodingOptions extends Pick<Session, "properties"> {
+interface DecodingOptions {
+  /** Without it, every record that cannot be decoded is skipped. */
+  readonly policy?: FailurePolicy;
   readonly host: Pick<QueryHost, "registry" | "onRecordError">;
   readonly errors: Pick<RecordErrors, "count" | "note">;
   /** A cache of decoded records and their errors, so that push queries on the same topic decode and log each record only once. */
@@ -20,10 +22,10 @@ interface DecodingOptions extends Pick<Session, "properties"> {
   readonly onTruncated?: ((record: IncomingRecord) => void) | undefined;
 }
 
-/** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the properties forbid that. */
+/** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the policy forbids that. */
 export function decoding(
   source: Source,
-  { host, errors, recent, used, properties = {}, onTruncated }: DecodingOptions,
+  { host, errors, recent, used, policy, onTruncated }: DecodingOptions,
   visit: (decoded: SourceRecord, record: IncomingRecord) => ReturnType<RecordVisitor>,
 ): RecordVisitor {
   const codec = sourceCodec(source, host.registry, used);
@@ -42,7 +44,8 @@ export function decoding(
     return visitRow(decoded, record);
   };
   const skip = (error: ValueError, record: IncomingRecord): void => {
-    if (failsQuery({ stage: "deserialization", error }, properties)) throw error;
+    if (policy?.failsAt({ stage: "deserialization", error }, record.topic))
+      throw new InvalidRecord(record, error.message);
     errors.count(entryOf(error.message, record));
   };
   const reject = (error: unknown, record: IncomingRecord): void => {

@@ -59,6 +59,8 @@ export const INCIDENT_KINDS = [
   "inexact_value",
   "missing_column",
   "changed_key",
+  "null_group",
+  "late_row",
 ] as const satisfies IncidentId[];
 
 export type IncidentKind = (typeof INCIDENT_KINDS)[number];

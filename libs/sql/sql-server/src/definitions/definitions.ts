@@ -5,9 +5,12 @@ import { createHash } from "node:crypto";
 import { type DataType, formatType } from "@moldau/rows";
 import { type Caller, HttpError } from "@moldau/services-kit";
 import {
+  type Catalog,
+  DIALECT,
   formatStatement,
   parseStatement,
   parseType,
+  type QueryDefinition,
   quoteName,
   resolveType,
   type Source,
@@ -19,7 +22,7 @@ import {
   tokensOf,
   withStandardOperators,
 } from "@moldau/sql";
-import { contextOf } from "@moldau/sql-engine";
+import { dialectOf } from "@moldau/sql-engine";
 import { httpErrorOf, StatementError } from "../http/errors";
 import type { SqlNode } from "../sql-node";
 import { readScript, SCRIPT_LENGTH_MAX, type ScriptStep } from "../statements/read-script";
@@ -111,7 +114,7 @@ export async function listDefinitions({ store, authorizer, settings }: SqlNode, 
       const capture = captureOf(creation);
       const isOwn = ({ kind, sink }: (typeof queries)[number]) => kind === "CREATE" && sink.name === source.name;
       return {
-        ...definitionOf(creation, types),
+        ...definitionOf(inDialect(creation, queries.find(isOwn)?.dialect), types),
         properties: queries.find(isOwn)?.properties ?? {},
         columns: columnsText(source),
         partOf: capture && captureDefinition(capture).name,
@@ -124,8 +127,8 @@ export async function listDefinitions({ store, authorizer, settings }: SqlNode, 
     }),
     ...queries
       .filter(({ kind }) => kind === "INSERT")
-      .map(({ id, statement, properties }) => ({
-        ...definitionOf(parseStatement(statement), types),
+      .map(({ id, statement, properties, dialect }) => ({
+        ...definitionOf(inDialect(parseStatement(statement), dialect), types),
         properties,
         queryId: id,
         drop: `TERMINATE ${quoteName(id)};`,
@@ -144,19 +147,17 @@ export function reasonOf(error: unknown): string {
  * Rewrites the operators of a query for its dialect. Otherwise `||` would be formatted as CONCAT, which differs in the standard
  * dialect.
  */
-function inDialect(
-  statement: Statement,
-  properties: ScriptStep["properties"],
-  { store, clients, functions, settings }: SqlNode,
-): Statement {
-  if (statement.kind !== "createAsSelect" && statement.kind !== "insertSelect") return statement;
-  const context = contextOf({
-    catalog: store.state.catalog,
-    ports: clients.own.ports,
-    functions,
-    properties: { ...settings.properties, ...properties },
-  });
-  return { ...statement, query: withStandardOperators(statement.query, context) };
+function inDialect(statement: Statement, dialect: QueryDefinition["dialect"]): Statement {
+  if (!dialect || (statement.kind !== "createAsSelect" && statement.kind !== "insertSelect")) return statement;
+  const environment = { isStandard: true, isStrict: true };
+  return { ...statement, query: withStandardOperators(statement.query, { environment }) };
+}
+
+/** The names of the definitions whose queries run in ksqlDB's dialect. They keep it, unless their script chooses another. */
+function namesInKsqlDialect({ queries, types }: Catalog): Set<string> {
+  const nameOf = ({ kind, sink, statement }: QueryDefinition) =>
+    kind === "INSERT" ? definitionOf(parseStatement(statement), types).name : quoteName(sink.name);
+  return new Set([...queries.values()].filter(({ dialect }) => !dialect).map(nameOf));
 }
 
 /**
@@ -169,6 +170,12 @@ export async function parseDefinitions(scripts: readonly string[], node: SqlNode
   const types = new Map(store.state.catalog.types);
   const steps: (ScriptStep & { script: number })[] = [];
   const definitions: object[] = [];
+  const inKsqlDialect = namesInKsqlDialect(store.state.catalog);
+  const definitionOfStep = (statement: Statement, own: ScriptStep["properties"]) => {
+    const kept = inKsqlDialect.has(definitionOf(statement, types).name) && { [DIALECT]: "ksql" };
+    const dialect = dialectOf({ properties: { ...kept, ...node.settings.properties, ...own } });
+    return definitionOf(inDialect(statement, dialect), types);
+  };
   let length = 0;
   let place = { script: 0, line: 1 };
   try {
@@ -188,7 +195,7 @@ export async function parseDefinitions(scripts: readonly string[], node: SqlNode
       const definition =
         statement.kind === "createType"
           ? typeDefinition(statement.name.text, types.get(statement.name.text)!)
-          : definitionOf(inDialect(statement, properties, node), types);
+          : definitionOfStep(statement, properties);
       definitions.push({ ...definition, ...place, properties });
     }
     return { definitions };

@@ -160,5 +160,8 @@ function faultOfQuery({ id, sink }: StoredQuery, hosted: HostedQuery): string | 
     return `has met invalid records, which the processing log lists. When they are corrected, ${resume}`;
   if (has("inexact_value"))
     return `has had a value that overflowed, was cut or could not be computed; the processing log names it. When all values fit, ${resume}`;
+  if (has("late_row")) return `has dropped records that came after its GRACE PERIOD. If they do not matter, ${resume}`;
+  if (has("null_group"))
+    return "has a group whose key is NULL, which its topic cannot hold. Only pull queries on its table return that group.";
   return undefined;
 }

@@ -5,7 +5,14 @@
 import { backoffMs, timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type FunctionRegistry, type LogEntry, SqlError, type ViewFault, ViewOverBudget } from "@moldau/sql";
-import { entryOfSkipped, failureHandler, type Ports, topologyOf, viewPlanOf } from "@moldau/sql-engine";
+import {
+  entryOfSkipped,
+  failureHandler,
+  failurePolicyOf,
+  type Ports,
+  topologyOf,
+  viewPlanOf,
+} from "@moldau/sql-engine";
 import { type RunningTopology, type StreamsRuntime, StreamsRuntimeError } from "@moldau/streams";
 import type { IncidentKind } from "../commands/records";
 import type { StoredQuery } from "../commands/service-state";
@@ -82,8 +89,7 @@ export interface RunningQuery {
 
 /** The runtime's errors end with advice for a streams application. */
 const RESET_ADVICE = /To start again from the input topics.*/;
-const SQL_RESET_ADVICE =
-  "To start again, drop the query's result with DELETE TOPIC, and create it with 'auto.offset.reset' = 'earliest'.";
+const SQL_RESET_ADVICE = "To start again, drop the query's result with DELETE TOPIC, and create it again.";
 const ERRORS_MAX = 10;
 /** Longer than the election of a new partition leader usually takes. */
 const STALL_MS_MAX = 10_000;
@@ -365,7 +371,7 @@ export class HostedQuery {
         return plan();
       },
       traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
-      onFailure: failureHandler(log, query.properties, { isView: true }),
+      onFailure: failureHandler(log, failurePolicyOf(query, { isView: true })),
       onSkipped: (skipped) => log(entryOfSkipped(skipped)),
       onFaults: (faults, isPublished) => this.onFaults(faults, isPublished),
       onError: (error) => void (this.running?.execution === execution && this.onFailed(error)),
@@ -415,7 +421,7 @@ export class HostedQuery {
         log({ stage: "processing", kind: "late", message, ...positionOf(record) });
       },
       onSkippedRecord: (skipped) => log(entryOfSkipped(skipped)),
-      onFailure: failureHandler(log, query.properties, { isView }),
+      onFailure: failureHandler(log, failurePolicyOf(query, { isView })),
       onStateChange: (state) => void (state === "RUNNING" && this.onRunning()),
       onError: (error) => void (this.running?.execution === topology && this.onFailed(error)),
     });
@@ -494,6 +500,8 @@ function incidentOf(
   reason: DropReason,
 ): { kind: IncidentKind; message: string } | undefined {
   if (reason === "lost_input") return { kind: reason, message: entry.message };
+  if (reason === "null_group") return { kind: reason, message: reason };
+  if (reason === "late") return { kind: "late_row", message: reason };
   if (entry.isMisplaced) return { kind: "misplaced_key", message: entry.message };
   if (entry.hasNewKey) return { kind: "changed_key", message: entry.topic ?? "" };
   if (entry.isInexact) return { kind: "inexact_value", message: reason };

@@ -2,7 +2,6 @@
 import { HttpError } from "@moldau/services-kit";
 import { abbreviate } from "@moldau/sql";
 
-export const OFFSET_RESET = "auto.offset.reset";
 export const CACHE_BYTES = "cache.max.bytes.buffering";
 export const STREAM_TIME = "moldau.stream.time";
 export const UPSTREAM_IDLE_MS = "moldau.upstream.idle.ms";
@@ -23,7 +22,7 @@ const NUMBER = [/^\d{1,15}$/, "a whole number"] as const;
 const RULES: readonly Rule[] = [
   {
     names: /^(?:ksql\.streams\.(?:consumer\.)?)?auto\.offset\.reset$/,
-    name: OFFSET_RESET,
+    name: "auto.offset.reset",
     values: [/^(?:earliest|latest)$/i, "earliest or latest"],
   },
   {

@@ -13,7 +13,7 @@ import {
   type Statement,
   topicsOf,
 } from "@moldau/sql";
-import { deleteTopicOf, prepare } from "@moldau/sql-engine";
+import { deleteTopicOf, prepare, startsAtBeginning } from "@moldau/sql-engine";
 import type { Append } from "../commands/command-store";
 import type { CommandRecord, Launch } from "../commands/records";
 import { newApplicationId } from "../persistent/clean-up";
@@ -22,7 +22,6 @@ import { topicIdsOf } from "../persistent/recreated-topics";
 import { commitStartOffsets } from "../persistent/start-offsets";
 import { type Access, type Grant, grantsOf } from "../security/acl-grants";
 import { sessionOf, type SqlNode } from "../sql-node";
-import { OFFSET_RESET } from "./query-properties";
 import type { Entity, StatementContext } from "./statement-context";
 
 /**
@@ -48,7 +47,7 @@ export async function runCommand(statement: Statement, context: StatementContext
     const { message, started } = applyCommand(session.catalog, command);
     const result = { command, message, queryId: started?.id ?? null };
     if (command.kind === "none") return { ...result, sequence: undefined };
-    const launch = started && (await prepareLaunch(started, command, session.properties?.[OFFSET_RESET], context));
+    const launch = started && (await prepareLaunch(started, command, context));
     const former =
       started?.sink.view && store.state.queries.values().find(({ sink }) => sink.name === started.sink.name);
     inheritsPause = former?.pauseReason !== undefined;
@@ -87,7 +86,7 @@ export async function replaceQueryOfView(node: SqlNode, queryId: string, change:
     const former = store.state.queries.get(queryId);
     if (former === undefined) return;
     const command = commandOf(change, former.statement);
-    const launch = await launchOf(applyCommand(store.state.catalog, command).started!, undefined, node);
+    const launch = await launchOf(applyCommand(store.state.catalog, command).started!, node);
     const { owner: principal, grants } = former;
     await append({ commandId: `rebuild/${queryId}/execute`, principal, grants, ...launch, command });
   });
@@ -178,7 +177,6 @@ function checkCapacity({ store, settings }: SqlNode, statement: Statement): void
 async function prepareLaunch(
   query: PersistentQuery,
   command: Command,
-  offsetReset: string | undefined,
   { node, caller, warn }: StatementContext,
 ): Promise<Launch & Pick<CommandRecord, "applicationId" | "grants">> {
   const grants = await grantsFor(node, caller, query, command);
@@ -187,7 +185,7 @@ async function prepareLaunch(
     const { applicationId, startedInputs, topicIds, createdMs, shortenedInputs } = replaced;
     return { applicationId, grants, startedInputs, topicIds, createdMs, shortenedInputs };
   }
-  const launch = await launchOf(query, offsetReset, node);
+  const launch = await launchOf(query, node);
   for (const topic of launch.shortenedInputs ?? [])
     warn(`${quoteName(query.sink.name)} may be incomplete: ${node.captures.shortageOf(topic)}`);
   return { ...launch, grants };
@@ -195,12 +193,11 @@ async function prepareLaunch(
 
 async function launchOf(
   query: PersistentQuery,
-  offsetReset: string | undefined,
   { store, settings, captures }: SqlNode,
 ): Promise<Launch & Pick<CommandRecord, "applicationId">> {
   const createdMs = Date.now();
   const applicationId = newApplicationId(settings.prefix, query.id);
-  const start = offsetReset === "earliest" || query.sink.view ? "earliest" : "latest";
+  const start = startsAtBeginning(query) || query.sink.view ? "earliest" : "latest";
   const startedInputs = await commitStartOffsets(store.admin, { ...query, applicationId }, start);
   const shortened = await captures.findShortened(query.sources);
   const shortenedInputs = shortened.length > 0 ? shortened : undefined;

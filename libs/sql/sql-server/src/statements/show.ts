@@ -1,11 +1,10 @@
 import type { Admin } from "@moldau/client";
-import { materializerOf, type Source, type SourceKind, type StatementOf } from "@moldau/sql";
+import { DIALECT, materializerOf, type Source, type SourceKind, type StatementOf } from "@moldau/sql";
 import type { TransientQueries } from "@moldau/sql-queries";
 import { collectStatus } from "../persistent/service-status";
 import { byName, queryInfoOf, schemaOf, sourceInfoOf } from "./entities";
 import { describeSources, visibleSources } from "./describe";
 import { describePersistent, describePush } from "./explain";
-import { OFFSET_RESET } from "./query-properties";
 import type { Entity, StatementContext } from "./statement-context";
 
 /** What SHOW TOPICS omits: the topics of Kafka, of the registry, of Connect and of SQL servers. */
@@ -114,7 +113,9 @@ function showProperties({ node: { settings }, properties: overrides }: Statement
     "ksql.query.retry.backoff.max.ms": settings.retryMaxMs,
     "ksql.logging.processing.topic.name": settings.processingLogTopic,
   };
-  const ofQueries = { [OFFSET_RESET]: "latest", ...settings.properties, ...overrides };
+  const defaults = { [DIALECT]: "standard" };
+  const chosen = { ...settings.properties, ...overrides };
+  const ofQueries = { ...defaults, ...chosen };
   const list = (values: Record<string, string | number>, level: string) =>
     Object.entries(values).map(([name, value]) => {
       return { name, scope: "KSQL", value: `${value}`, editable: level === "QUERY", level };
@@ -123,6 +124,6 @@ function showProperties({ node: { settings }, properties: overrides }: Statement
     "@type": "properties",
     properties: [...list(ofServer, "SERVER"), ...list(ofQueries, "QUERY")].sort(byName),
     overwrittenProperties: Object.keys(overrides),
-    defaultProperties: OFFSET_RESET in overrides || OFFSET_RESET in settings.properties ? [] : [OFFSET_RESET],
+    defaultProperties: Object.keys(defaults).filter((name) => !(name in chosen)),
   };
 }

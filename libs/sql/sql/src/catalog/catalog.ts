@@ -17,6 +17,9 @@ export type PlanChoices =
   | { readonly version: 1 }
   | { readonly version: 2 | 3 | 4; readonly placedTopics: readonly string[] };
 
+/** The property that selects the dialect of new queries: `standard`, which is the default, or `ksql`. */
+export const DIALECT = "moldau.sql.dialect";
+
 /** Everything that a query's topology depends on. Later changes of the catalog do not affect it. */
 export interface QueryDefinition extends StoredSemantics {
   /** SOURCE maintains the store of a CREATE SOURCE TABLE, and writes no topic. */

@@ -47,6 +47,10 @@ export function formatOf(part: Part, clause: WithClause, properties: Properties,
   };
 }
 
+export function defaultKeyFormat(properties: Properties = {}): DataFormat {
+  return { name: defaultFormat("KEY", properties) };
+}
+
 function defaultFormat(part: Part, properties: Properties): FormatName {
   const property = `ksql.persistence.default.format.${part.toLowerCase()}`;
   const text = properties[property] ?? (part === "KEY" ? "KAFKA" : undefined);
@@ -84,6 +88,11 @@ export function keyFormatFor(format: DataFormat, columns: readonly Field[], sour
   return { ...format, unwrapped, fullName: format.fullName ?? avroName };
 }
 
+/** Whether a key can have NULL in a column. A bare NULL would be a record without a key, and plain Protobuf would write a zero value. */
+export function holdsNullColumns({ name, unwrapped, nullable }: DataFormat): boolean {
+  return !unwrapped && (nullable !== undefined || !name.startsWith("PROTOBUF"));
+}
+
 /** WRAP_SINGLE_VALUE, or its default. Undefined leaves the choice to the format. */
 export function wrapsSingleValue(format: DataFormat, clause: WithClause, properties: Properties): boolean | undefined {
   const { canWrap, canUnwrap } = formatTraits[format.name];
@@ -107,6 +116,16 @@ export function valueFormatFor(
   if (columns.length === 1) return { ...format, unwrapped: wraps === undefined ? undefined : !wraps };
   if (clause.has("WRAP_SINGLE_VALUE")) throw clause.error("WRAP_SINGLE_VALUE", "requires exactly one value column.");
   return format;
+}
+
+export function holdsColumns(format: DataFormat, columns: readonly Field[]): boolean {
+  try {
+    checkColumns(format, columns);
+    return true;
+  } catch (error) {
+    if (error instanceof FormatError) return false;
+    throw error;
+  }
 }
 
 /** @throws SqlError if the format cannot represent the columns */

@@ -3,7 +3,7 @@
 // command records that pause them, and a SQL script that recomputes them.
 
 import { quoteName, quoteString } from "../syntax";
-import { EMPTY_CATALOG, type PersistentQuery } from "./catalog";
+import { DIALECT, EMPTY_CATALOG, type PersistentQuery } from "./catalog";
 import { applyCommand, commandOf } from "./command";
 import { type LoggedCommand, loggedCommand, whyUnreadable } from "./command-log";
 
@@ -86,8 +86,9 @@ function rebuildScript(serviceId: string, queries: readonly PersistentQuery[]): 
     const warning = `-- Delete the records of ${sink.topic} first, or the new query repeats them.`;
     return [...(isRecreated ? [] : [warning]), `TERMINATE ${quoteName(id)};`];
   });
-  const creations = queries.flatMap(({ statement, properties }) => {
-    const own = Object.entries(properties).filter(([name]) => name !== "auto.offset.reset");
+  const creations = queries.flatMap(({ statement, properties, dialect, kind }) => {
+    const settings = dialect || kind === "SOURCE" ? properties : { ...properties, [DIALECT]: "ksql" };
+    const own = Object.entries(settings).filter(([name]) => name !== "auto.offset.reset");
     return [
       ...own.map(([name, value]) => `SET ${quoteString(name)}=${quoteString(value)};`),
       statement.trimEnd().endsWith(";") ? statement : `${statement}\n;`,

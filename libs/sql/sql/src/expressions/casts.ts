@@ -1,7 +1,7 @@
 // Compiles CAST. The standard dialect (`isStrict`) converts as PostgreSQL does. ksqlDB's dialect follows Java, and warns
 // where the result differs from standard SQL (`DEPARTURES`).
 
-import { type DataType, Decimal, hasMicros, Types, type Value, ValueError, withMicros } from "@moldau/rows";
+import { type DataType, Decimal, hasMicros, Overflow, Types, type Value, withMicros } from "@moldau/rows";
 import { DEPARTURES } from "../functions/departures";
 import {
   type Expression,
@@ -89,7 +89,7 @@ function castOf(
     const value = environment.isStrict ? nearestInteger(given) : given;
     if (value !== null && !fits(value)) {
       const problem = `${String(value)} overflows ${to.kind}`;
-      if (environment.isStandard) throw new ValueError(problem);
+      if (environment.isStandard) throw new Overflow(problem);
       environment.report?.(`A CAST has returned another number, because ${problem}.`, { isInexact: true });
     }
     return convert(value);

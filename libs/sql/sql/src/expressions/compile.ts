@@ -32,6 +32,7 @@ import { hasLooseEquality, isInterval, rejectStoredInterval, rejectUnordered } f
 import { budgetOf } from "../values/row-budget";
 import { bindCall, type BoundCall, functionOf, invocation } from "./calls";
 import { compileNode } from "./compile-node";
+import { failIfRequired } from "./failures";
 import { INTERVAL } from "./intervals";
 import { warnOfNullComparisons } from "./null-comparisons";
 import { coerce, compileGuarded, compileKind, type Context, fixedStepsOf, mismatch } from "./operand";
@@ -262,7 +263,9 @@ export function compileAggregate(node: Call, scope: Scope, options: AggregateOpt
   const { name, type, args, filter } = call;
   const report = (error: unknown, effect: string): void => {
     if (!(error instanceof ValueError) || !scope.environment.report) throw error;
-    scope.environment.report(`${abbreviate(formatExpression(node))} ${effect}: ${error.message}.`, { isInexact: true });
+    const subject = abbreviate(formatExpression(node));
+    failIfRequired(error, subject, scope.environment);
+    scope.environment.report(`${subject} ${effect}: ${error.message}.`, { isInexact: true });
   };
   type Step = (state: Value, ...args: never[]) => Value;
   const withArguments = (step: Step): CompiledAggregate["add"] => {

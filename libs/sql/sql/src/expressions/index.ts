@@ -1,2 +1,3 @@
 export * from "./compile";
 export * from "./scope";
+export { FailedExpression, failIfRequired } from "./failures";

@@ -20,8 +20,10 @@ import {
   comparableText,
   hasLooseEquality,
   isInterval,
+  isNotation,
   meaningOf,
   parseArrayText,
+  rejectAsText,
   rejectStoredInterval,
   rejectUnordered,
   unorderedJson,
@@ -29,6 +31,7 @@ import {
   withMeaning,
 } from "../values/meanings";
 import { differenceText } from "../values/interval-text";
+import { rangeKindOf } from "../values/ranges";
 import { standardConverterOf } from "../values/standard-casts";
 import {
   compileDateBin,
@@ -39,6 +42,7 @@ import {
   intervalConstant,
 } from "./intervals";
 import { atCompileTime, constant, type Context, metered, mismatch, type Operand } from "./operand";
+import { compileRangeCall } from "./ranges";
 import { asTimeText } from "./times";
 
 type Compile = (node: Expression, context: Context) => Operand;
@@ -75,6 +79,7 @@ export function compileWithMeanings(node: Expression, context: Context, compile:
       if (!replaced?.has(child) && isInterval(operand.type))
         throw new SqlError("An interval cannot be used here. Use EXTRACT(EPOCH FROM …) for its seconds.", operand.at);
       if (!replaced?.has(child)) rejectStoredInterval(operand.type, operand.at);
+      if (!replaced?.has(child) && !keepsMeanings) rejectAsText(operand.type, operand.at);
       return keepsMeanings ? operand : withoutMeaning(operand);
     };
     return compile(other, { ...context, compile: compileChild });
@@ -139,8 +144,9 @@ function mapped(operand: Operand, type: DataType, convert: (value: never) => Val
 const isText = (node: Expression): node is Expression & { value: string } =>
   node.kind === "literal" && typeof node.value === "string";
 
-function canonicalLiteral({ value, at }: Expression & { value: string }, meaning: "uuid" | "json"): string {
+function canonicalLiteral({ value, at }: Expression & { value: string }, meaning: DatabaseMeaning): string {
   try {
+    if (rangeKindOf(meaning)) return comparableText(value, meaning);
     return meaning === "uuid" ? uuidText(value) : jsonbText(checkedJson(value));
   } catch (error) {
     throw error instanceof ValueError ? new SqlError(`Invalid value: ${error.message}.`, at) : error;
@@ -157,16 +163,18 @@ function unified(nodes: readonly Expression[], { operandOf }: Site) {
   const read = (node: Expression): Operand => {
     if (!isText(node) || !meaning || meaning === "citext" || meaning === "unordered") return operandOf(node);
     if (meaning === "storedInterval") rejectStoredInterval(withMeaning(Types.BIGINT, meaning), node.at);
+    if (meaning === "opaque") rejectAsText(withMeaning(Types.STRING, meaning), node.at);
     hasLiteral = true;
-    if (meaning !== "uuid" && meaning !== "json") return intervalConstant(intervalOf(node.value, node.at));
+    if (meaning === "interval" || meaning === "difference") return intervalConstant(intervalOf(node.value, node.at));
     return constant(Types.STRING, canonicalLiteral(node, meaning), node.at);
   };
   const operands = new Map(nodes.map((node) => [node, read(node)]));
   return { meaning: hasLiteral && meaning === "difference" ? ("interval" as const) : meaning, operands };
 }
 
-/** Normalizes a citext or JSON operand, so that equal values have the same text. */
+/** Normalizes a citext, JSON or range operand, so that equal values have the same text. */
 function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { context }: Site): Operand {
+  if (meaning === "opaque") rejectAsText(operand.type, operand.at);
   const isLoose = operand.type !== null && hasLooseEquality(withMeaning(operand.type, meaning));
   if (!isLoose) return operand;
   const convert = (text: string) => comparableText(text, meaning);
@@ -200,6 +208,8 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   if (!first || args.some(({ kind }) => kind === "lambda" || kind === "timeUnit")) return undefined;
   const definition = context.scope.functions.find(name.text);
   if (definition && definition.kind !== "SCALAR") return undefined;
+  const ofRanges = compileRangeCall(node, operandOf, definition !== undefined);
+  if (ofRanges) return ofRanges;
   if (!definition && !second && name.text === "DATE")
     return plain({ kind: "cast", operand: first, type: { kind: "DATE", at }, at });
   if (!definition && name.text === "DATE_BIN") {
@@ -268,6 +278,7 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   }
   const asText = (): Operand => {
     if (meaningOf(operand.type) === "difference") return mapped(operand, Types.STRING, differenceText);
+    if (isNotation(operand.type)) return withoutMeaning(operand);
     return plain({ ...node, type: { kind: "STRING", at } });
   };
   if (name === "VARCHAR" && "length" in written) {
@@ -284,6 +295,10 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
     const choice = withCastResults(node, operandOf);
     if (choice) return context.compile(choice, context);
   }
+  if (isNotation(operand.type)) {
+    if (meaning === meaningOf(operand.type)) return operand;
+    return type.kind === "STRING" && !meaning && !type.paddedTo ? asText() : undefined;
+  }
   if (type.kind === "ARRAY" && operand.type?.kind === "STRING") {
     const convert = standardConverterOf(Types.STRING, type.element);
     return convert && mapped(metered(operand, context), type, (text: string) => parseArrayText(text).map(convert));
@@ -291,6 +306,8 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   if (meaning === "citext") return withOperandMeaning(asText(), meaning);
   if (!meaning) return type.kind === "STRING" && !type.paddedTo && isInterval(operand.type) ? asText() : undefined;
   if (operand.type !== null && operand.type.kind !== "STRING") throw mismatch(operand, "text");
+  if (rangeKindOf(meaning))
+    return mapped(metered(operand, context), type, (text: string) => comparableText(text, meaning));
   const readJson =
     name === "JSONB" ? (text: string) => jsonbText(checkedJson(text)) : (text: string) => checkedJson(text) && text;
   const read = name === "UUID" ? uuidText : readJson;

@@ -258,7 +258,7 @@ function hasNull(key: Row | null): boolean {
 
 function groupKeysOf(planning: Planning, input: Flow, { groupBy, groupsNulls }: AggregateNode) {
   const compiler = planning.compiler(input);
-  const compiled = groupBy.map((expression) => compiler.value(expression));
+  const compiled = groupBy.map((expression) => compiler.groupKey(expression));
   for (const [index, key] of compiled.entries()) checkKeyType(key, groupBy[index]!.at);
   const build = compiler.row(compiled);
   const keyOf = (row: Row): Row | null => {

@@ -9,7 +9,7 @@ import type { Environment, FunctionRegistry } from "../functions";
 export interface LogEntry {
   readonly stage: "deserialization" | "processing" | "serialization";
   /** The kind of an entry in the stage "processing" that is not the failure of an expression. */
-  readonly kind?: "late" | "null_key" | "null_value" | "cut" | undefined;
+  readonly kind?: "late" | "null_group" | "null_key" | "null_value" | "cut" | undefined;
   readonly message: string;
   readonly topic?: string | undefined;
   readonly partition?: number | undefined;

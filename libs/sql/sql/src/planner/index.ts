@@ -1,5 +1,6 @@
 export type { ColumnState, LogEntry, PlanContext, QueryContext } from "./context";
 export { withWindow } from "./flow";
+export { lacksGracePeriod, withGracePeriods } from "./grace-periods";
 export { formatPlan } from "./logical/format";
 export { type Materialization, type PersistentPlan, planPersistent, type QueryTopology } from "./persistent-plan";
 export type { SelectShape } from "./projection";

@@ -1,8 +1,16 @@
 // Between two steps, a row is an array with only the values that later steps need. Its layout names the expression at each index.
 import { type DataType, type Row, type Value, ValueError } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";
-import { columnAt, type CompiledExpression, compileExpression, compilePredicate, type Scope } from "../expressions";
+import {
+  columnAt,
+  type CompiledExpression,
+  compileExpression,
+  compilePredicate,
+  failIfRequired,
+  type Scope,
+} from "../expressions";
 import { abbreviate, type Expression, SqlError } from "../syntax";
+import { rejectAsText } from "../values/meanings";
 import { budgetOf, type RowBudget } from "../values/row-budget";
 import { languageOf, type QueryContext } from "./context";
 
@@ -15,7 +23,7 @@ export interface Slot {
 
 export type Layout = readonly Slot[];
 
-/** Compiles expressions over the rows of one layout. As in ksqlDB, one that fails for a row is logged and counts as NULL. */
+/** Compiles expressions over the rows of one layout. One that fails for a row ends the query, or is logged and counts as NULL. */
 export class Compiler {
   readonly budget: RowBudget;
   private readonly indexes: ReadonlyMap<string, number>;
@@ -51,6 +59,13 @@ export class Compiler {
     return { type, evaluate: expression.kind === "column" ? evaluate : this.guarded(expression, evaluate, null) };
   }
 
+  /** An expression of GROUP BY, whose values are compared as they are stored. */
+  groupKey(expression: Expression): CompiledExpression {
+    const key = this.value(expression);
+    if (this.context.environment.isStrict) rejectAsText(key.type, expression.at);
+    return key;
+  }
+
   predicate(expression: Expression): (row: Row) => boolean {
     return this.guarded(expression, compilePredicate(expression, this.scope(expression)), false);
   }
@@ -74,10 +89,12 @@ export class Compiler {
     };
   }
 
-  private report(expression: Expression, { message }: ValueError): void {
+  private report(expression: Expression, error: ValueError): void {
+    const subject = abbreviate(idOf(expression));
+    failIfRequired(error, subject, this.context.environment);
     this.context.log?.({
       stage: "processing",
-      message: `Cannot compute ${abbreviate(idOf(expression))}: ${message}`,
+      message: `Cannot compute ${subject}: ${error.message}`,
       isInexact: this.context.environment.isStrict,
     });
   }

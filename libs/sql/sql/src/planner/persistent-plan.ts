@@ -8,6 +8,7 @@ import {
   columnsOf,
   type DataFormat,
   describeColumns,
+  holdsNullColumns,
   type KeyWindow,
   type PlanChoices,
   rowFieldsOf,
@@ -27,7 +28,7 @@ import type { PlanLine } from "./logical/format";
 import type { LogicalPlan } from "./logical/nodes";
 import { planQuery } from "./logical/plan-query";
 import { querySteps } from "./query-steps";
-import { fieldReader, recordReader, timestampReader } from "./record-rows";
+import { fieldReader, keyRowOf, recordReader, timestampReader } from "./record-rows";
 
 /** The partition and offset of a result that has no position in a topic. */
 const UNKNOWN = -1;
@@ -63,6 +64,8 @@ export interface PersistentPlan {
   readonly state: readonly StateDescription[];
   /** The unused columns and fields of stored rows, whose invalid values are stored as NULL without a report. */
   readonly uncheckedColumns: ReadonlySet<string>;
+  /** A key column from the optional side of an outer join. In a row without a partner, it has the other side's value instead of NULL. */
+  readonly optionalKey: Expression | undefined;
   /** Completes the topology; call it once. @throws SqlError if the sink does not fit */
   into(sink: Source): QueryTopology;
 }
@@ -90,8 +93,9 @@ export function planPersistent(
   const keys = isReadOnly ? analysis.selected.slice(0, analysis.keys.length) : selectedKeysOf(analysis);
   const values = analysis.selected.filter((column) => !keys.includes(column));
   const { groupBy, partitionBy, joins } = analysis;
-  if (!groupBy && !partitionBy && keys.some(({ expression }) => isOptionalKey(expression, joins)))
-    context.environment.warn?.(DEPARTURES.optionalKey);
+  const joinKeys = groupBy || partitionBy ? [] : keys.map(({ expression }) => expression);
+  const optionalKey = joinKeys.find((expression) => isOptionalKey(expression, joins));
+  if (optionalKey) context.environment.warn?.(DEPARTURES.optionalKey);
   const logical = planQuery(analysis, context, { results: values.map(({ expression }) => expression), choices });
   // A copy of a table keeps every version, so that a later join with it meets the same rows as one with the original.
   const cachesTables = isReadOnly || groupBy !== undefined || joins.steps.length > 0;
@@ -118,6 +122,7 @@ export function planPersistent(
     keyFormat: [keySource, ...sources].find((source) => source && source.keyFormat.name !== "NONE")?.keyFormat,
     state: planning.state,
     uncheckedColumns: planning.uncheckedColumns,
+    optionalKey,
     into(sink) {
       const writes = !isReadOnly;
       const targets = columnsOf(sink, "value");
@@ -130,7 +135,11 @@ export function planPersistent(
       }));
       if (writes) checkFits({ columns: actual, window }, sink, query);
       const result = mapRows(flow, [], compiler.row(fitted));
-      if (writes) write(context, query.emit === "FINAL" ? streamOf(result) : resultsOf(result, revision), sink);
+      if (writes) {
+        const results = query.emit === "FINAL" ? streamOf(result) : resultsOf(result, revision);
+        const losesNullGroups = groupBy && analysis.groupsNulls && !holdsNullColumns(sink.keyFormat);
+        write(context, losesNullGroups ? withoutNullGroups(context, results, sink) : results, sink);
+      }
       const materialization = materializationOf(
         result,
         { ...sink, columns: sink.columns.map(asStored) },
@@ -183,6 +192,16 @@ function checkFits(result: Pick<Source, "columns" | "window">, sink: Source, que
 function resultsOf(flow: Flow, revision: number): Stream {
   if (!flow.table || !flow.stored || revision === 0) return streamOf(flow);
   return reviseResults(flow.stored.table, { revision, resultOf: flow.stored.rowOf });
+}
+
+/** The store keeps these groups for pull queries, but the topic's key format has no place for them. */
+function withoutNullGroups({ log }: PlanContext, results: Stream, { topic, keyFormat }: Source): Stream {
+  const message = `Topic ${topic} lacks a group whose key is NULL, because a key in the ${keyFormat.name} format cannot hold it.`;
+  return results.filter((key, row) => {
+    if (!keyRowOf(key)!.includes(null)) return true;
+    if (row) log?.({ stage: "processing", kind: "null_group", message });
+    return false;
+  });
 }
 
 function write(context: PlanContext, results: Stream, sink: Source): void {

@@ -7,6 +7,7 @@ import { isOptionalKey } from "../analysis/joins";
 import { compileTableFunction } from "../expressions";
 import { type Call, checkRowSize, type SortKey, SqlError } from "../syntax";
 import { isContainer } from "../values/compare";
+import { rejectAsText } from "../values/meanings";
 import { orderOf } from "../values/order";
 import { Compiler, type Layout } from "./layout";
 
@@ -75,6 +76,8 @@ export function projection(compiler: Compiler, { selected, orderBy, keys, joins,
   checkRowSize(compiled, expressions[0]!.at);
   const unordered = orderBy.find((_, index) => isContainer(compiled[sortKeys[index]!.index]!.type));
   if (unordered) throw new SqlError("An ARRAY, MAP or STRUCT has no order.", unordered.at);
+  if (compiler.context.environment.isStrict)
+    for (const [index, { at }] of orderBy.entries()) rejectAsText(compiled[sortKeys[index]!.index]!.type, at);
   const keyIds = keys.map((key) => key.map(idOf));
   const bounds = expressions.map((each) => (each.kind === "column" ? BOUNDS.get(each.name) : undefined));
   const keyIndexes = ids.map((id) => keyIds.findIndex((each) => each.includes(id)));

@@ -8,6 +8,7 @@ import { windowsPerRecord } from "./aggregate-steps";
 import type { PlanContext } from "./context";
 import { FanOut } from "./fan-out";
 import { Planning, streamOf } from "./flow";
+import { withGracePeriods } from "./grace-periods";
 import type { LogicalPlan } from "./logical/nodes";
 import { planSelection } from "./logical/plan-query";
 import { projection, type SelectShape } from "./projection";
@@ -34,7 +35,8 @@ export interface TransientPlan extends SelectShape {
 export function planTransient(written: Query, sources: readonly Source[], given: PlanContext): TransientPlan {
   // A pull query needs no topology, and is planned here only for EXPLAIN.
   const context = written.emit ? given : pullContext(given, sources);
-  const query = withStandardOperators(written, context);
+  const standard = withStandardOperators(written, context);
+  const query = written.emit && context.environment.isStrict ? withGracePeriods(standard) : standard;
   const { analysis, logical } = planSelection(query, sources, context);
   const { resultKind } = analysis;
   const build = () => {

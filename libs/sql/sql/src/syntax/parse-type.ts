@@ -1,7 +1,7 @@
 // Parses type names to syntax nodes, and resolves those to data types. A name that is not built in becomes a CUSTOM node. It
 // is resolved later, as a type of CREATE TYPE or as one of PostgreSQL's names.
 
-import { type DatabaseMeaning, type DataType, type PrimitiveKind, Types } from "@moldau/rows";
+import { type DatabaseMeaning, type DataType, type PrimitiveKind, RANGE_KINDS, Types } from "@moldau/rows";
 import type { TypeNode } from "./ast";
 import { type Cursor, isToken, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
@@ -44,6 +44,7 @@ const TEXT_MEANINGS: ReadonlyMap<string, DatabaseMeaning> = new Map([
   ["JSON", "json"],
   ["JSONB", "json"],
   ["UUID", "uuid"],
+  ...RANGE_KINDS.map((kind) => [kind.toUpperCase(), kind] as const),
 ]);
 
 export function parseTypeNode(cursor: Cursor): TypeNode {

@@ -24,7 +24,7 @@ export function planGrouping(
   report: (error: unknown) => null,
 ): Grouping {
   const { groupBy, calls, window } = node;
-  const keys = groupBy.map((key) => compiler.value(key));
+  const keys = groupBy.map((key) => compiler.groupKey(key));
   for (const [index, { type }] of keys.entries()) checkPadding(type, groupBy[index]!.at);
   const keyOf = compiler.row(keys);
   const aggregates = calls.map((call) => pullAggregate(call, compiler.scope(call)));

@@ -1,4 +1,5 @@
 import type { Source } from "../catalog";
+import type { Environment } from "../functions";
 import type { QueryContext } from "../planner/context";
 import { type Expression, type Query, standardForm } from "../syntax";
 
@@ -13,7 +14,10 @@ export function pullContext<Context extends QueryContext>(context: Context, sour
 }
 
 /** Gives operators their standard meaning, if the context has that. The result can be formatted for another server. */
-export function withStandardOperators(query: Query, { environment }: QueryContext): Query {
+export function withStandardOperators(
+  query: Query,
+  { environment }: { readonly environment: Pick<Environment, "isStandard" | "isStrict"> },
+): Query {
   if (!environment.isStandard) return query;
   const standard = (written: Expression) => standardForm(written, environment.isStrict === true);
   const { select, where, groupBy, having, orderBy } = query;

@@ -10,6 +10,7 @@ import {
   int64,
   isReal,
   joinMicros,
+  Overflow,
   parseDate,
   parseInt64,
   parseMicroTime,
@@ -162,7 +163,7 @@ function parseDouble(text: string): number {
 }
 
 export function checkedInt32(value: Int64): number {
-  if (wrapInt32(value) !== value) throw new ValueError(`${value} does not fit INTEGER`);
+  if (wrapInt32(value) !== value) throw new Overflow(`${value} does not fit INTEGER`);
   return value;
 }
 

@@ -1,6 +1,6 @@
 // PostgreSQL's `real`, `char(n)` and `numeric` are attributes of DOUBLE, STRING and DECIMAL. Only captured tables and the standard
 // dialect set them, and formats store the plain type.
-import { type DataType, isReal, Types, ValueError } from "@moldau/rows";
+import { type DataType, isReal, Overflow, Types } from "@moldau/rows";
 import { type Span, SqlError } from "../syntax";
 
 export function paddingOf(type: DataType | null): number | "mixed" | undefined {
@@ -45,9 +45,9 @@ export function padded(text: string, length: number): string {
   return characters.join("") + " ".repeat(length - characters.length);
 }
 
-/** @throws ValueError */
+/** @throws Overflow */
 export function toReal(value: number): number {
   const real = Math.fround(value);
   if (real === value || (real !== 0 && Math.abs(real) !== Infinity)) return real;
-  throw new ValueError(`${value} is out of range for REAL`);
+  throw new Overflow(`${value} is out of range for REAL`);
 }

@@ -1,5 +1,5 @@
 // Arithmetic on INTEGER and BIGINT that notices overflow.
-import { divideInt64, type Int64, int64, remainderInt64, ValueError } from "@moldau/rows";
+import { divideInt64, type Int64, int64, Overflow, remainderInt64 } from "@moldau/rows";
 import type { Environment } from "../functions/definition";
 import type { ArithmeticOperator } from "../syntax";
 
@@ -11,7 +11,7 @@ export type OverflowHandler = (exact: Int64, kind: IntegerKind) => void;
 /** Overflow is an error in standard SQL. ksqlDB continues, so the processing log gets an entry. */
 export function overflowHandler({ isStandard, report }: Environment, subject: string): OverflowHandler {
   return (exact, kind) => {
-    if (isStandard) throw new ValueError(`${exact} overflows ${kind}; CAST an operand to a larger type`);
+    if (isStandard) throw new Overflow(`${exact} overflows ${kind}; CAST an operand to a larger type`);
     report?.(`${subject} has wrapped around, because ${exact} overflows ${kind}.`, { isInexact: true });
   };
 }

@@ -4,6 +4,7 @@ import { type DatabaseMeaning, type DataType, excerpt, ValueError } from "@molda
 import { type Span, SqlError } from "../syntax";
 import { checkedJson, jsonbText } from "./json-text";
 import { simpleLowerCase } from "./letter-case";
+import { parseRange, rangeKindOf, rangeText } from "./ranges";
 
 export function meaningOf(type: DataType | null): DatabaseMeaning | undefined {
   return type !== null && "meaning" in type ? type.meaning : undefined;
@@ -28,8 +29,25 @@ export function rejectStoredInterval(type: DataType | null, at: Span): void {
   throw new SqlError(LOST_MONTHS, at);
 }
 
+/** Whether the type is a range or opaque. Its text is only a notation, to which the functions of text do not apply. */
+export function isNotation(type: DataType | null): boolean {
+  return meaningOf(type) === "opaque" || rangeKindOf(meaningOf(type)) !== undefined;
+}
+
+/** Rejects an operation that would take a range or an opaque value for text. @throws SqlError */
+export function rejectAsText(type: DataType | null, at: Span): void {
+  if (!isNotation(type)) return;
+  throw new SqlError(
+    meaningOf(type) === "opaque"
+      ? "A value of this database type can only be selected, tested for NULL, and cast to TEXT."
+      : "A range does not support this operation here. Use its bounds LOWER and UPPER, or cast it to TEXT.",
+    at,
+  );
+}
+
 /** Rejects a type without an order, for an operation that needs one. @throws SqlError */
 export function rejectUnordered(type: DataType | null, at: Span): void {
+  rejectAsText(type, at);
   if (meaningOf(type) !== "unordered") return;
   throw new SqlError("An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.", at);
 }
@@ -38,14 +56,16 @@ export function unorderedJson(at: Span): SqlError {
   return new SqlError("JSON has no order here. Use ->> and CAST.", at);
 }
 
-/** Whether equal values can have different texts. */
+/** Whether equal values can have different texts, or may have as far as is known. */
 export function hasLooseEquality(type: DataType | null): boolean {
-  return meaningOf(type) === "citext" || meaningOf(type) === "json";
+  return meaningOf(type) === "citext" || meaningOf(type) === "json" || isNotation(type);
 }
 
 /** Identical for equal values. @throws ValueError */
 export function comparableText(text: string, meaning: DatabaseMeaning | undefined): string {
   if (meaning === "citext") return simpleLowerCase(text);
+  const kind = rangeKindOf(meaning);
+  if (kind) return rangeText(kind, parseRange(kind, text));
   return meaning === "json" ? jsonbText(checkedJson(text), false) : text;
 }
 
@@ -53,6 +73,7 @@ export function comparableText(text: string, meaning: DatabaseMeaning | undefine
 export function commonMeaning(types: readonly DataType[], at: Span): DatabaseMeaning | undefined {
   const meanings = new Set(types.map(meaningOf));
   if (meanings.size <= 1) return [...meanings][0];
+  for (const type of types) rejectAsText(type, at);
   if (types.every(isInterval)) return "interval";
   if (!types.some(isInterval)) return undefined;
   for (const type of types) rejectStoredInterval(type, at);

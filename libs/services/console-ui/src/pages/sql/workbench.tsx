@@ -75,7 +75,7 @@ export function Workbench() {
               {statusOf(state)}
             </span>
             <Select
-              label="Where queries with EMIT CHANGES and new persistent queries start"
+              label="Where queries with EMIT CHANGES start"
               value={offsetReset}
               options={[
                 ["latest", "Stream from now"],

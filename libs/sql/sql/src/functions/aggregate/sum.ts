@@ -9,9 +9,9 @@ import {
   type Int64,
   int64,
   isReal,
+  Overflow,
   Types,
   type Value,
-  ValueError,
 } from "@moldau/rows";
 import { asDecimal, QUOTIENT_PLACES } from "../../values/common-type";
 import { converterOf } from "../../values/convert";
@@ -61,7 +61,7 @@ function sumFromZero({ resultType: type, environment }: CallSite): Aggregator {
     if (typeof total === "number" && (kind === "BIGINT" || (total | 0) === total)) return total;
     const wrapped = BigInt.asIntN(kind === "INTEGER" ? 32 : 64, BigInt(total));
     if (wrapped === BigInt(total)) return total;
-    if (environment.isStandard) throw new ValueError(`the sum ${total} overflows ${kind}; CAST the values to DECIMAL`);
+    if (environment.isStandard) throw new Overflow(`the sum ${total} overflows ${kind}; CAST the values to DECIMAL`);
     onOverflow(total, kind);
     return int64(wrapped);
   };

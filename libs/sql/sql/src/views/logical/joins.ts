@@ -5,7 +5,7 @@ import { checkKeyType } from "../../catalog";
 import { type Expression, parseType, quoteName, SqlError } from "../../syntax";
 import { comparableType, typeName } from "../../values/common-type";
 import { paddingOf } from "../../values/database-types";
-import { hasLooseEquality, meaningOf } from "../../values/meanings";
+import { hasLooseEquality, meaningOf, rejectAsText } from "../../values/meanings";
 import { holdsTimes } from "../../values/time-text";
 import type { Columns } from "./columns";
 import { coversKey, type NodeOf, outputOf, uniqueKeysOf, type ViewNode } from "./nodes";
@@ -105,6 +105,7 @@ export function equalityOf(left: Expression, right: Expression, { typeOf, compar
   const [a, b] = [typeOf(left), typeOf(right)];
   if (meaningOf(a) && meaningOf(a) === meaningOf(b))
     return { pair: [comparable(left), comparable(right)] as const, isExact: true };
+  for (const type of [a, b]) rejectAsText(type, left.at);
   // Times in text meet by their microseconds, and the condition then compares all digits.
   const areTimes = holdsTimes(a) && holdsTimes(b);
   const wider = widerType(a, b);

@@ -116,7 +116,7 @@ export function planSubquery(
 /** A literal takes the type of the values that it is compared with. */
 function asTypeOf(operand: Expression, type: DataType): Expression {
   const meaning = type.kind === "STRING" ? type.meaning : undefined;
-  if (!meaning || meaning === "unordered" || operand.kind !== "literal") return operand;
+  if (!meaning || meaning === "unordered" || meaning === "opaque" || operand.kind !== "literal") return operand;
   return { kind: "cast", operand, type: parseType(meaning), at: operand.at };
 }
 

@@ -1,0 +1,34 @@
+// The columns of an undeclared topic are inferred from a sample. If a query meets a record that does not fit them before it has sent
+// anything, the record joins the sample, and the query starts again with the wider types.
+import { isDeepStrictEqual } from "node:util";
+import type { Query, Source } from "@moldau/sql";
+import { InvalidRecord, resolveSources, type Session } from "@moldau/sql-engine";
+
+/** Each attempt reads the topic again. */
+const WIDENINGS_MAX = 8;
+
+/** Runs a query on its sources. `canRestart` tells whether the caller has received nothing yet. */
+export async function withWidenedSources(
+  query: Query,
+  session: Session,
+  { run, canRestart }: { run(this: void, sources: Source[]): Promise<void>; canRestart(this: void): boolean },
+): Promise<void> {
+  const misfits: InvalidRecord["record"][] = [];
+  const { ports } = session;
+  const sample: typeof ports.topics.sample = async (topic, end) => [
+    ...(await ports.topics.sample(topic, end)),
+    ...misfits.filter((record) => record.topic === topic),
+  ];
+  const sampling = { ...session, ports: { ...ports, topics: { ...ports.topics, sample } } };
+  for (let sources = await resolveSources(query, session); ;) {
+    try {
+      return await run(sources);
+    } catch (error) {
+      if (!(error instanceof InvalidRecord) || !canRestart() || misfits.length === WIDENINGS_MAX) throw error;
+      misfits.push(error.record);
+      const widened = await resolveSources(query, sampling);
+      if (isDeepStrictEqual(widened, sources)) throw error;
+      sources = widened;
+    }
+  }
+}
