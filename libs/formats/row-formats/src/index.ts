@@ -20,4 +20,3 @@ export type { Misfit, MisfitListener, RenamedField } from "./misfit";
 export type { NumberedField } from "./protobuf/protobuf-schema";
 export { rowCodec } from "./row-codec";
 export { resolvedRowSchema, type RowSchema, rowSchema, schemaOfColumns } from "./row-schema";
-export { lostMicros } from "./scalars";

@@ -125,7 +125,7 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, giv
   }
   if (running) warnOfKeptState(running, query, sources, session);
   if (runningPlan) warnOfUncheckedColumns({ former: runningPlan, plan }, session);
-  if (found && !existing) await warnOfUsedTopic(sink, session);
+  if (found && (kind === "TABLE" ? !existing : !running)) await warnOfUsedTopic(sink, session);
   if (!running && startsAtBeginning(session)) {
     await warnOfNewerTables(sources, session);
     if (query.emit !== "FINAL") await warnOfShortRetention(query, first, materialization?.retentionMs, session);

@@ -199,6 +199,13 @@ describe("microseconds", () => {
   });
 });
 
+it("warns that a stream which is created again repeats its records", async () => {
+  const create = "CREATE STREAM t AS SELECT * FROM orders;";
+  const bench = await shop(`${create} DROP STREAM t;`);
+  bench.ports.topics.samples.set("T", [{ key: null, value: toBytes("{}") }]);
+  expect((await bench.run(create)).warnings).toEqual([expect.stringContaining("repeats those")]);
+});
+
 it("rejects a fraction in an integer column", async () => {
   const bench = await shop("CREATE STREAM t AS SELECT id, n FROM orders;");
   await send(bench, "orders", '{"n":1.9}');

@@ -62,14 +62,18 @@ export function warnOfUncheckedColumns(
   );
 }
 
-/** Warns if a new table is written to a topic that already has records. */
-export async function warnOfUsedTopic({ kind, topic }: Source, { ports, warn }: Session): Promise<void> {
-  if (kind !== "TABLE") return;
+/** Warns if a new table is written to a topic that already has records, or a stream that starts at the beginning by default. */
+export async function warnOfUsedTopic(
+  { kind, topic }: Source,
+  { ports, properties = {}, warn }: Session,
+): Promise<void> {
+  if (kind !== "TABLE" && "auto.offset.reset" in properties) return;
   // The statement needs no permission to read its output.
   const records = await ports.topics.sample(topic).catch(() => undefined);
   if (records?.length === 0) return;
-  warn?.(
-    `Topic ${topic} ${records ? "already has" : "may already have"} records. Readers of the topic, including other queries, ` +
-      `see those that this query does not overwrite as rows of the table. ${REMEDY}`,
-  );
+  const effect =
+    kind === "TABLE"
+      ? `Readers of the topic, including other queries, see those that this query does not overwrite as rows of the table. ${REMEDY}`
+      : "This query reads its input from the beginning, so it repeats those that an earlier query has written. To add only new records, set auto.offset.reset to latest.";
+  warn?.(`Topic ${topic} ${records ? "already has" : "may already have"} records. ${effect}`);
 }

@@ -20,7 +20,8 @@ export async function exactSource(given: Source, ports: Ports, replaced?: Source
   };
   const hasMillis = ({ role, type }: Column) =>
     role === "value" && containsType(type, (each) => withMicros(each) !== each);
-  if (!source.columns.some(hasMillis)) return source;
+  // Without a schema, a wider column would be another type of field.
+  if (!source.columns.some(hasMillis) || source.valueFormat.name === "PROTOBUF_NOSR") return source;
   // A declaration needs no permission to read, and its topic may not exist yet.
   const ends = await Promise.all(
     (["first", "last"] as const).map((end) => ports.topics.sample(source.topic, end).catch(() => [])),

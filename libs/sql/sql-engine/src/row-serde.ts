@@ -2,7 +2,6 @@
 import { BoundedMap } from "@moldau/base";
 import {
   indexOfField,
-  lostMicros,
   type Misfit,
   type MisfitListener,
   resolvedRowSchema,
@@ -10,7 +9,7 @@ import {
   rowSchema,
   schemaOfColumns,
 } from "@moldau/row-formats";
-import { type DataType, type Field, formatTraits, hasMicros, type Row, type RowCodec, ValueError } from "@moldau/rows";
+import { type Field, formatTraits, hasMicros, type Row, type RowCodec, ValueError } from "@moldau/rows";
 import {
   type Codec,
   CodecError,
@@ -41,8 +40,8 @@ export type Role = "key" | "value";
 export type RowSerde = Serde<Row | null>;
 export type Warn = (message: string, details?: Pick<LogEntry, "isInexact" | "column">) => void;
 
-/** `lacksMicros` is the type of the column, if it loses more than nanoseconds. */
-type OnCutTime = (field: string, lacksMicros: DataType | undefined) => void;
+/** `lacksMicros` is set if the column loses more than nanoseconds. */
+type OnCutTime = (field: string, lacksMicros: boolean) => void;
 
 /** The most readers that a serde keeps. Producers choose the ids, so their number is not bounded otherwise. */
 const READERS_MAX = 32;
@@ -86,10 +85,9 @@ export function rowSerde(
       { isInexact: true },
     );
   const onCutTime: OnCutTime = (field, lacksMicros) => {
-    if (lacksMicros && formatOfRole(source, role).rejectsMicros) throw lostMicros(lacksMicros);
-    warn?.(
-      `${abbreviate(field)} has digits in topic ${source.topic} that its type cuts. To keep them, declare it as a STRUCT, such as STRUCT<seconds BIGINT, nanos INT>${source.valueFormat.name === "PROTOBUF" ? ", or as TIMESTAMP(6) or TIME(6) for microseconds" : ""}.`,
-    );
+    const message = `${abbreviate(field)} has digits in topic ${source.topic} that its type cuts. To keep them, declare it as a STRUCT, such as STRUCT<seconds BIGINT, nanos INT>${source.valueFormat.name === "PROTOBUF" ? ", or as TIMESTAMP(6) or TIME(6) for microseconds" : ""}.`;
+    if (lacksMicros && formatOfRole(source, role).rejectsMicros) throw new ValueError(message.slice(0, -1));
+    warn?.(message);
   };
   const format = { ...formatOfRole(source, role), onFraction, onCutTime };
   if (columns.length === 0) return { serialize: () => null, deserialize: () => (role === "key" ? null : []) };

@@ -61,7 +61,11 @@ function schemaReader(topic: string, { ports }: Session) {
     if (source === undefined || !["AVRO", "PROTOBUF", "JSON_SR"].includes(format!)) return undefined;
     const indexes = source.columns.flatMap((column, index) => (column.role === role ? [index] : []));
     const write = jsonWriter(Types.struct(indexes.map((index) => source.columns[index]!)), { isoTimes: true });
-    const codec = sourceCodec(source, ports.registry);
+    // A time that has lost digits is more useful here than the raw bytes.
+    const codec = sourceCodec(
+      { ...source, [`${role}Format`]: { ...source[`${role}Format`], rejectsMicros: false } },
+      ports.registry,
+    );
     return async (record: IncomingRecord): Promise<Shown> => {
       const { row } = await codec.read({ ...record, [role === "key" ? "value" : "key"]: null });
       return { format: format!, text: write(indexes.map((index) => row[index]!)) };

@@ -1,7 +1,7 @@
 // The columns of an undeclared topic are inferred from a sample. If a query meets a record that does not fit them before it has sent
 // anything, the record joins the sample, and the query starts again with the wider types.
 import { isDeepStrictEqual } from "node:util";
-import type { Query, Source } from "@moldau/sql";
+import { type Query, type Source, SqlError } from "@moldau/sql";
 import { InvalidRecord, resolveSources, type Session } from "@moldau/sql-engine";
 
 /** Each attempt reads the topic again. */
@@ -14,6 +14,7 @@ export async function withWidenedSources(
   { run, canRestart }: { run(this: void, sources: Source[]): Promise<void>; canRestart(this: void): boolean },
 ): Promise<void> {
   const misfits: InvalidRecord["record"][] = [];
+  let cause: InvalidRecord | undefined;
   const { ports } = session;
   const sample: typeof ports.topics.sample = async (topic, end) => [
     ...(await ports.topics.sample(topic, end)),
@@ -24,7 +25,10 @@ export async function withWidenedSources(
     try {
       return await run(sources);
     } catch (error) {
+      // The query may not apply to the wider types, as a SUM to text. The record is then the cause.
+      if (cause && error instanceof SqlError && error.position) throw cause;
       if (!(error instanceof InvalidRecord) || !canRestart() || misfits.length === WIDENINGS_MAX) throw error;
+      cause = error;
       misfits.push(error.record);
       const widened = await resolveSources(query, sampling);
       if (isDeepStrictEqual(widened, sources)) throw error;

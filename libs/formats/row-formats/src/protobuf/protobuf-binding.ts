@@ -25,7 +25,7 @@ export interface MessageOptions {
   /** Keeps the nanoseconds and the unsigned 64-bit integers of Protobuf, in other types than those of ksqlDB. */
   readonly isExact?: boolean;
   /** Called while a time is read that has more digits than its type. */
-  readonly onCutTime?: ((field: string, lacksMicros: DataType | undefined) => void) | undefined;
+  readonly onCutTime?: ((field: string, lacksMicros: boolean) => void) | undefined;
   /**
    * The columns that are needed. The other fields of a message or an Avro record, at any depth, may be read as NULL, so that
    * their values cannot make a record fail.
@@ -158,7 +158,7 @@ function setField(message: ReflectMessage, field: DescField, datum: unknown): vo
 function elementBinding(field: DescField, options: FieldOptions, expansion: Expansion): Binding {
   const { isExact = false, declared } = options;
   if (field.message) {
-    const onCut = (lacksMicros: DataType | undefined) => options.onCutTime?.(field.name, lacksMicros);
+    const onCut = (lacksMicros: boolean) => options.onCutTime?.(field.name, lacksMicros);
     const wellKnown = wellKnownBinding(field.message, () => fieldParametersOf(field), { isExact, declared, onCut });
     return wellKnown ?? messageBinding(field.message, options, expansion);
   }

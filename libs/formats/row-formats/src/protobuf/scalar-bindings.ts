@@ -72,7 +72,7 @@ export function wellKnownBinding(
     isExact,
     declared,
     onCut,
-  }: { isExact: boolean; declared: DataType | undefined; onCut: (type: DataType | undefined) => void },
+  }: { isExact: boolean; declared: DataType | undefined; onCut: (lacksMicros: boolean) => void },
 ): Binding | undefined {
   const { typeName, fields } = message;
   const get = (datum: ReflectMessage) => fields.map((field) => datum.get(field) as unknown);
@@ -88,7 +88,7 @@ export function wellKnownBinding(
     const read = (datum: ReflectMessage) => {
       const parts = get(datum).map(Number);
       const finerNanos = (parts[nanosAt] ?? 0) % 1e6;
-      if ((hasMicros ? finerNanos % 1e3 : finerNanos) !== 0) onCut(!hasMicros && finerNanos >= 1e3 ? type : undefined);
+      if ((hasMicros ? finerNanos % 1e3 : finerNanos) !== 0) onCut(!hasMicros && finerNanos >= 1e3);
       const ms = checkedInteger(type, form.join(...parts)) as number;
       return hasMicros ? joinMicros(ms, Math.floor(finerNanos / 1e3)) : ms;
     };

@@ -64,7 +64,9 @@ export function compileSubscript({ base, index, at }: ExpressionOf<"subscript">,
   const operand = context.compile(base, context);
   const { type, evaluate } = operand;
   if (type?.kind === "ARRAY") {
-    const { isStrict } = context.scope.environment;
+    const { isStrict, warn } = context.scope.environment;
+    if (isStrict && index.kind === "literal" && Number(index.value) < 0)
+      warn?.("As in PostgreSQL, an element with a negative index is NULL. For the last one, write a[ARRAY_LENGTH(a)].");
     const position = compileKind(index, "INTEGER", context);
     return {
       type: type.element,
