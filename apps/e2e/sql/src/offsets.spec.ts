@@ -88,7 +88,7 @@ it("reports a field that INSERT omits, and logs a record whose invalid field a q
   const value = '{"s":{"a":2,"b":"x"}}';
   await fixture.producer.send({ topic: "nested", value });
   expect(await sql.rows("SELECT s->a FROM nested;")).toEqual([[1], [2]]);
-  expect(await sql.rows("SELECT s->b FROM nested;")).toEqual([[null]]);
+  await expect(sql.rows("SELECT s->b FROM nested;")).rejects.toThrow("offset 1 of nested-0");
   const logged =
     "SELECT message->deserializationError->recordB64 FROM ksql_processing_log WHERE source_topic = 'nested';";
   await eventually(async () => expect(await sql.rows(logged)).toEqual([[btoa(value)]]));

@@ -97,12 +97,14 @@ export class Queries {
     );
     const onKeys = kind === "table-table" || (kind !== "foreign-key" && random.chance(0.5));
     const on = onKeys ? byKeys : byItem;
+    // The column of the side that may be absent cannot be the key.
+    const leftKey = onKeys ? `a.${key}` : this.asKey("a.item");
     const input = {
       kind: `${kind} join`,
       forms: CONTINUOUS,
       aliases: ["a", "b"],
       isTable: !kind.startsWith("stream"),
-      key: type === "FULL" ? "ROWKEY" : `b.${key}`,
+      key: { FULL: "ROWKEY", LEFT: leftKey }[type] ?? `b.${key}`,
     };
     switch (kind) {
       case "stream-stream": {
@@ -124,12 +126,7 @@ export class Queries {
         };
       }
       case "table-table":
-        // The key of the side that may be absent does not identify a row.
-        return {
-          ...input,
-          ...(type === "LEFT" && { key: `a.${key}` }),
-          from: sql`${table} a ${type} JOIN stocks b ON ${on}`,
-        };
+        return { ...input, from: sql`${table} a ${type} JOIN stocks b ON ${on}` };
       case "foreign-key":
         return { ...input, key: `a.${key}`, from: sql`${table} a ${type} JOIN stocks b ON ${on}` };
     }
