@@ -23,7 +23,7 @@ export interface RunningTable {
 export interface ViewProgress {
   /** Whether the query has yet to compute its first result. */
   readonly isNew: boolean;
-  /** For how long the view has been behind a commit of its database. Only the server that computes it knows that. */
+  /** The time for which the view has been behind a commit of its database. Only the server that computes it knows that. */
   readonly lagMs: number;
   /** Why the query does not proceed, as the end of a sentence, and the remedy. */
   readonly obstacle: string | undefined;

@@ -38,7 +38,7 @@ export interface CommittedView {
   readonly end: ViewPosition;
   /** Why the view may be out of date. */
   readonly warning?: string | undefined;
-  /** For how long its database has had a later commit that changes its tables. */
+  /** The time for which its database has had a later commit that changes its tables. */
   readonly lagMs?: number | undefined;
 }
 

@@ -187,7 +187,7 @@ export class HostedQuery {
     return this.services.incidents.find(this.query, kind)?.message;
   }
 
-  /** For how long a shared view has been behind a commit of its database. */
+  /** The time for which a shared view has been behind a commit of its database. */
   lagMs(): number {
     return this.isShared ? this.services.sharedViews.lagMsOf(this.query) : 0;
   }

@@ -78,7 +78,7 @@ export class SharedViews {
     return this.lineage.areAligned(queries.map((query) => ({ query, cut: this.outputOf(query)?.cut })));
   }
 
-  /** For how long the view's database has had a commit that changes its tables, and that it has not published. 0 on other servers, and without a result. */
+  /** The time for which the view's database has had a commit that changes its tables, and that it has not published. 0 on other servers, and without a result. */
   lagMsOf(query: StoredQuery): number {
     const { owner } = this;
     const cut = this.outputOf(query)?.cut;

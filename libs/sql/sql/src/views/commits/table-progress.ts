@@ -53,6 +53,7 @@ export class TableProgress {
     const { position, appliedEnd, isComplete } = this.reading;
     const end = ends.get(this.topic);
     if (end === undefined || appliedEnd > end || position < end) return false;
-    return !isFirst || (isComplete && (position >= this.floor || this.reading.isSilent));
+    if (!isFirst) return true;
+    return isComplete && (position >= this.floor || this.reading.isSilent);
   }
 }

@@ -8,7 +8,7 @@ export interface Account {
   weight: number;
   /** Counts rows that one change has caused. @throws if the view has exceeded its budget */
   spend(rows: number): void;
-  /** For a value that is stored instead of evaluated again: the errors of `compute` replace the earlier ones of the owner's key. */
+  /** Computes a value that is stored instead of evaluated again. Its errors replace the earlier ones of the owner's key. */
   forKey<T>(owner: object, key: Row, compute: () => T): T;
 }
 
