@@ -2,7 +2,7 @@
 import type { SourceItem } from "@moldau/connect";
 import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
 import { dumpTransactions, PositionLostError } from "./binlog/dump";
-import { hasFailedOver, withFileId } from "./binlog/lineage";
+import { lineageOf, replacedBinlog, withFileId } from "./binlog/lineage";
 import { ChangeStream } from "./capture/change-stream";
 import { formatOffset, type Offset, parseOffset } from "./capture/offset";
 import { createSelection } from "./capture/selection";
@@ -20,7 +20,8 @@ import { TableChunks } from "./snapshot/table-chunks";
 /**
  * Runs the task of the MySQL connector. If the server has purged the binlog at the stored offset, a capture (a connector with
  * `capture=true`, which keeps its topics equal to its tables) continues at the end and repairs its topics. With
- * snapshot.mode=when_needed, any other connector takes a new snapshot.
+ * snapshot.mode=when_needed, any other connector takes a new snapshot. After a failover or a restore, each connector that can
+ * repair its topics does so.
  */
 export async function* readChanges(context: ReadContext, connector: Flavor): AsyncGenerator<SourceItem[]> {
   const selection = createSelection(context, connector);
@@ -43,17 +44,19 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
     for (const warning of await unloggedChanges(server, tables)) context.log.warn(warning);
     const task = { ...server, snapshots: new IncrementalSnapshots(context, selection.capture, chunks) };
     await task.snapshots.listen();
+    const { repairs } = selection.capture.states;
+    const lineage = offset && continuesFrom(context.config, offset) ? await lineageOf(task, offset) : "same";
+    // The topics can also have changes from after the offset.
+    if (lineage !== "same") repairs?.suspectAll("The database may have lost its last commits");
     try {
-      // The topics can have changes from after the offset, which the new server may lack.
-      if (offset && continuesFrom(context.config, offset) && (await hasFailedOver(task, offset)))
-        selection.capture.states.repairs?.suspectAll(
-          "The database has failed over, and may have lost its last commits",
-        );
+      if (lineage === "replaced") throw replacedBinlog(offset!);
       yield* readFrom(task, offset);
     } catch (error) {
-      if (error instanceof PositionLostError && context.config.capture) {
+      const isRepaired =
+        context.config.capture || (lineage !== "same" && context.config["snapshot.mode"] === "initial");
+      if (error instanceof PositionLostError && repairs && isRepaired) {
         context.log.warn(`The tables are compared with their topics, and repaired. ${error.message}`);
-        selection.capture.states.repairs!.suspectAll("The capture has missed a part of the database's log");
+        repairs.suspectAll("The capture has missed a part of the database's log");
         return yield* readFrom(task, yield* startWithoutRows(task));
       }
       if (!(error instanceof PositionLostError) || context.config["snapshot.mode"] !== "when_needed") throw error;

@@ -81,7 +81,7 @@ async function* readFrom(
 ): Batches {
   const { context, config, capture, side, snapshots } = scope;
   const { timeline } = server.history;
-  const { slot, plan } = await Connection.use(context, "sql", async (connection) => {
+  const { slot, plan, isInDoubt } = await Connection.use(context, "sql", async (connection) => {
     // The server decodes with the catalog of each change's time, so a new publication would not make the slot usable again.
     if (config.capture && stored && !(await findPublication(connection, config))) {
       await dropUnusedSlot(connection, config);
@@ -92,18 +92,20 @@ async function* readFrom(
     const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
     if (conflict) throw new ConfigError(conflict, { key: "slot.name" });
     const isRestored = stored && slot && (await hasOtherCommits(connection, config, { stored, slot }));
-    const plan = planStart({ config, stored, slot, ...server, hasOtherCommits: isRestored ?? false });
+    const repairs = capture.states.repairs !== undefined;
+    const state = { config, stored, slot, ...server, hasOtherCommits: isRestored ?? false, repairs };
+    const plan = planStart(state);
     const isNew = stored === undefined || (plan.takesSnapshot && !stored.snapshot);
     const added = await reviewPublication(scope, connection, isNew ? "first-start" : "restart");
     if (!isNew) readAddedTables(scope, added, snapshots);
-    return { slot, plan };
+    return { slot, plan, isInDoubt: mayHaveLostCommits(state, context) };
   });
-  if (plan.warning && config.capture) {
+  if (plan.kind === "repair") {
     context.log.warn(`${plan.warning} The tables are compared with their topics, and repaired.`);
     capture.states.repairs?.suspectAll("The capture has missed a part of the database's log");
   } else if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
-  if (stored && !plan.warning && mayHaveLostCommits(stored, server.history, context))
-    capture.states.repairs?.suspectAll("The database has failed over, and may have lost its last commits");
+  if (isInDoubt && plan.kind !== "repair")
+    capture.states.repairs?.suspectAll("The database may have lost its last commits");
 
   const resumed = plan.kind === "continue" ? { ...plan.from, timeline } : undefined;
   if (resumed && !plan.takesSnapshot) {
@@ -138,7 +140,7 @@ async function* readFrom(
   }
   context.log.info(`Streaming starts at ${formatLsn(lsn)}.`);
   // The old offset must not be taken for a position in the new slot.
-  if (plan.warning && config.capture)
+  if (plan.kind === "repair")
     yield [
       { sourcePartition: capture.sourcePartition, sourceOffset: commitOffset(lsn, { timeline }), isBarrier: true },
     ];

@@ -30,10 +30,26 @@ describe("planStart", () => {
     const stored = storedOn("a", 1);
     expect(plan({ stored })).toEqual({ kind: "continue", takesSnapshot: false, from: stored });
     const change = { txId: 1, lsn: 190, ordinal: 1 };
-    expect(mayHaveLostCommits(stored, history, { isExactlyOnce: true })).toBe(false);
-    expect(mayHaveLostCommits({ ...stored, change }, history, { isExactlyOnce: true })).toBe(true);
-    expect(mayHaveLostCommits(stored, history, { isExactlyOnce: false })).toBe(true);
-    expect(mayHaveLostCommits(storedOn("a", 3), history, { isExactlyOnce: false })).toBe(false);
+    const isInDoubt = (stored: StartState["stored"], isExactlyOnce: boolean) =>
+      mayHaveLostCommits({ config: testConfig(), stored, slot, serverLsn: 300, history }, { isExactlyOnce });
+    expect(isInDoubt(stored, true)).toBe(false);
+    expect(isInDoubt({ ...stored, change }, true)).toBe(true);
+    expect(isInDoubt(stored, false)).toBe(true);
+    expect(isInDoubt(storedOn("a", 3), false)).toBe(false);
+  });
+
+  it("repairs after a failover or a restore, but only a capture does after other gaps", () => {
+    const repairs = true;
+    for (const state of [
+      { stored: storedOn("a", 1, 201) },
+      { stored: storedOn("a", 1), slot: undefined },
+      { hasOtherCommits: true },
+    ])
+      expect(plan({ ...state, repairs }).kind).toBe("repair");
+    for (const state of [{ stored: storedOn("b", 2) }, { slot: undefined }]) {
+      expect(() => plan({ ...state, repairs })).toThrow("not available");
+      expect(plan({ ...state, repairs }, { capture: "true" }).kind).toBe("repair");
+    }
   });
 
   it("resumes an incomplete snapshot, unless snapshots have been turned off", () => {

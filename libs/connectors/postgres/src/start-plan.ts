@@ -9,6 +9,8 @@ import type { Offset } from "./offsets";
 export type StartPlan =
   /** Creates the slot, after dropping an unusable one. The stream starts where the slot does. */
   | { readonly kind: "create-slot"; readonly takesSnapshot: boolean; readonly warning?: string }
+  /** Creates the slot in the same way, and compares the tables with their topics. That also finds the deleted rows. */
+  | { readonly kind: "repair"; readonly takesSnapshot: false; readonly warning: string }
   /** Uses the slot. With `takesSnapshot`, the changes up to the new snapshot are read first. */
   | { readonly kind: "continue"; readonly takesSnapshot: boolean; readonly from: Offset; readonly warning?: string };
 
@@ -23,37 +25,44 @@ export interface StartState {
   readonly history: ServerHistory;
   /** The slot has other commits before the offset than the connector has read. */
   readonly hasOtherCommits?: boolean;
+  /** The connector can repair its topics. */
+  readonly repairs?: boolean;
 }
 
-/**
- * Whether the server has failed over since the offset, and the topics may have changes from after the fork although the offset
- * lies before it.
- */
+/** Whether the topics may have changes that the server has lost, also from after the offset. */
 export function mayHaveLostCommits(
-  stored: Offset,
-  history: ServerHistory,
+  state: StartState,
   { isExactlyOnce }: { readonly isExactlyOnce?: boolean | undefined },
 ): boolean {
-  const hasFailedOver = stored.timeline !== undefined && stored.timeline.number !== history.timeline.number;
-  return hasFailedOver && (!isExactlyOnce || stored.change !== undefined);
+  const mayBeAhead = !isExactlyOnce || state.stored?.change !== undefined;
+  return forkBeforeOffset(state) !== undefined || (hasFailedOver(state) && mayBeAhead);
+}
+
+function hasFailedOver({ stored, history }: StartState): boolean {
+  return stored?.timeline !== undefined && stored.timeline.number !== history.timeline.number;
 }
 
 /** Returns why the server's WAL does not contain the offset, if it does not. */
-function forkBefore({ lsn, timeline }: Offset, { timeline: current, forks }: ServerHistory): string | undefined {
-  if (timeline === undefined) return undefined;
-  if (timeline.systemId !== current.systemId) return "the server has another system identifier, so it was replaced";
-  if (timeline.number === current.number) return undefined;
-  const fork = forks.get(timeline.number);
-  if (fork === undefined)
-    return `the server's timeline ${current.number} does not descend from the timeline ${timeline.number}`;
-  return fork < lsn ? `a failover or a restore has discarded the WAL after ${formatLsn(fork)}` : undefined;
+function forkBeforeOffset(state: StartState): string | undefined {
+  const { stored, history, serverLsn, hasOtherCommits } = state;
+  if (stored === undefined) return undefined;
+  if (hasFailedOver(state)) {
+    const { number } = stored.timeline!;
+    const fork = history.forks.get(number);
+    if (fork === undefined)
+      return `the server's timeline ${history.timeline.number} does not descend from the timeline ${number}`;
+    if (fork < stored.lsn) return `a failover or a restore has discarded the WAL after ${formatLsn(fork)}`;
+  }
+  if (stored.lsn > serverLsn) return `the WAL ends at ${formatLsn(serverLsn)}, so the server was restored or replaced`;
+  return hasOtherCommits ? "the server has other commits before it, so it was restored" : undefined;
 }
 
 /**
  * Chooses between the existing slot and a new one, and decides whether a snapshot is needed.
  * @throws ConfigError if changes after the stored offset are no longer available
  */
-export function planStart({ config, stored, slot, serverLsn, history, hasOtherCommits }: StartState): StartPlan {
+export function planStart(state: StartState): StartPlan {
+  const { config, stored, slot, history, repairs } = state;
   const mode = config["snapshot.mode"];
   const allowsSnapshot = mode !== "never" && mode !== "no_data";
   const name = config["slot.name"];
@@ -65,13 +74,17 @@ export function planStart({ config, stored, slot, serverLsn, history, hasOtherCo
     return { kind: "continue", takesSnapshot: allowsSnapshot, from };
   }
 
+  const isOtherSystem = stored.timeline !== undefined && stored.timeline.systemId !== history.timeline.systemId;
+  const fork = forkBeforeOffset(state);
+  // Only a capture has a slot of its own for certain. Otherwise, a slot that is lost or has moved on one timeline may mean that
+  // two connectors share its name, and another system that the address is wrong.
+  const isRepaired =
+    config.capture || (repairs && mode === "initial" && !isOtherSystem && (fork !== undefined || hasFailedOver(state)));
   const planAfterGap = (cause: string, otherRemedy = ""): StartPlan => {
     const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;
     // A `tableOid` of 0 means that the snapshot has stored no progress in any table.
     const hasNoProgress = allowsSnapshot && stored.snapshot?.tableOid === 0;
-    // A capture needs no snapshot. It compares its tables with their topics, which also finds the rows that were deleted
-    // meanwhile.
-    if (config.capture) return { kind: "create-slot", takesSnapshot: false, warning: problem };
+    if (isRepaired) return { kind: "repair", takesSnapshot: false, warning: problem };
     const canRestartSnapshot = hasNoProgress && (slot?.isInvalidated ?? true);
     if (mode === "when_needed" || mode === "always" || canRestartSnapshot) {
       return { kind: "create-slot", takesSnapshot: true, warning: `${problem} A new snapshot starts.` };
@@ -79,14 +92,11 @@ export function planStart({ config, stored, slot, serverLsn, history, hasOtherCo
     const remedy = "To take a new snapshot, set snapshot.mode to when_needed, or reset the connector's offsets.";
     throw new ConfigError(`${problem} ${remedy}${otherRemedy}`, { key: "slot.name" });
   };
-  const fork = forkBefore(stored, history);
+  if (isOtherSystem) return planAfterGap("the server has another system identifier, so it was replaced");
   if (fork) return planAfterGap(fork);
   if (slot === undefined) return planAfterGap(`the replication slot ${name} does not exist`);
   if (slot.isInvalidated)
     return planAfterGap(`the server has invalidated the replication slot ${name} (see max_slot_wal_keep_size)`);
-  if (stored.lsn > serverLsn)
-    return planAfterGap(`the WAL ends at ${formatLsn(serverLsn)}, so the server was restored or replaced`);
-  if (hasOtherCommits) return planAfterGap("the server has other commits before it, so it was restored");
 
   const snapshot = allowsSnapshot ? stored.snapshot : undefined;
   const takesSnapshot = snapshot !== undefined || mode === "always";

@@ -34,6 +34,8 @@ export class Repairs {
   /** The result of `sharingTables`, and the map of topics for which it was computed. */
   private sharingCache: { of?: ReadonlyMap<string, string>; texts: ReadonlyMap<string, string> } = { texts: new Map() };
   private readonly extents = new Extents();
+  /** The tables that this task has found equal to their topics. */
+  private readonly repaired = new Set<string>();
   /** The tables whose rows will all be written again, and of which no row has been read for that yet. */
   private readonly awaitingRewrite = new Set<string>();
 
@@ -69,6 +71,7 @@ export class Repairs {
   }
 
   noteAbsent(name: string): void {
+    this.repaired.delete(name);
     this.awaitingRewrite.delete(name);
     this.suspectReached(name, this.extents.drop(name));
   }
@@ -201,7 +204,9 @@ export class Repairs {
   /** Notes that the topic equals its table. That also resolves incidents from before the connector was adopted as a capture. */
   noteRepaired(name: string): void {
     if (this.hasBadRow(name)) return;
-    this.entries.resolve(name);
+    // An earlier task may have opened the incident, and ended before it stored its state.
+    this.entries.resolve(name, { mayBeOpen: !this.repaired.has(name) });
+    this.repaired.add(name);
     this.entries.update(name, { needsAllRows: undefined });
     // The topics of any other connector may no longer show the surplus rows of its copies.
     if (!this.context.config.capture || !this.entries.get(name)?.hasSurplus) return;

@@ -83,8 +83,8 @@ export class TableEntries {
     log.incidents?.open(stale);
   }
 
-  resolve(name: string): void {
-    if (this.map.get(name)?.staleBecause ?? this.map.get(name)?.hasBadRow)
+  resolve(name: string, { mayBeOpen = false } = {}): void {
+    if (mayBeOpen || (this.map.get(name)?.staleBecause ?? this.map.get(name)?.hasBadRow))
       this.context.log.incidents?.resolve(incidentKeyOf("stale-rows", { subject: name }));
     this.update(name, { staleBecause: undefined, isRepairing: undefined, isCovered: undefined, hasBadRow: undefined });
   }

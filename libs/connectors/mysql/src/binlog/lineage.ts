@@ -22,23 +22,24 @@ export async function withFileId(server: Server, position: DumpStart): Promise<O
 }
 
 /**
- * Returns whether the offset is from another server, and only its GTIDs say where to continue. The dump then rejects a server
- * that lacks any of them.
- * @throws PositionLostError if the offset means nothing on this server
+ * - `same`: the server has the binlog that the offset is from, or has only purged that file.
+ * - `failed-over`: it is another server, which has a copy of that file, or GTIDs. The dump rejects it if it lacks one that was read.
+ * - `replaced`: the offset means nothing on this server.
  */
-export async function hasFailedOver(server: Server, offset: Offset): Promise<boolean> {
+export async function lineageOf(server: Server, offset: Offset): Promise<"same" | "failed-over" | "replaced"> {
   const { connection, settings } = server;
-  const { file, pos, fileId, gtids } = offset;
-  if (fileId === undefined || fileId === (await fileIdAt(server, offset))) return false;
-  const isSameServer = fileId.startsWith(`${settings.variables.server_id}-`);
-  if (!isSameServer && settings.usesGtids && gtids) return true;
-  // The file has only been purged. The dump tells whether it had unread changes.
-  if (
-    isSameServer &&
-    comparePositions({ file, pos: 0 }, { ...(await startOfBinlog(connection, settings)), pos: 0 }) < 0
-  )
-    return false;
-  throw new PositionLostError(
+  const { file, fileId, gtids } = offset;
+  if (fileId === undefined) return "same";
+  const hasFile = fileId === (await fileIdAt(server, offset));
+  if (!fileId.startsWith(`${settings.variables.server_id}-`))
+    return hasFile || (settings.usesGtids && gtids) ? "failed-over" : "replaced";
+  if (hasFile) return "same";
+  const oldest = await startOfBinlog(connection, settings);
+  return comparePositions({ file, pos: oldest.pos }, oldest) < 0 ? "same" : "replaced";
+}
+
+export function replacedBinlog({ file, pos }: BinlogPosition): PositionLostError {
+  return new PositionLostError(
     `The server's binlog does not contain ${file}:${pos} as the connector has read it, because the server was restored or replaced. ` +
       "Delete the connector's offsets or set snapshot.mode to when_needed.",
   );
