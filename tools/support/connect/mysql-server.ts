@@ -17,8 +17,11 @@ const FLAVOR_OPTIONS = {
 };
 
 /** The server program on PATH. MariaDB installs a `mysqld` too, so the first one may be of the wrong flavor. */
-export function findMysql(flavor: Flavor): { readonly path: string; readonly version: string } | undefined {
-  for (const directory of process.env.PATH?.split(delimiter) ?? []) {
+export function findMysql(
+  flavor: Flavor,
+  folders = process.env.PATH,
+): { readonly path: string; readonly version: string } | undefined {
+  for (const directory of folders?.split(delimiter) ?? []) {
     const path = join(directory, flavor === "mysql" ? "mysqld" : "mariadbd");
     if (!existsSync(path)) continue;
     const output = spawnSync(path, ["--version"], { encoding: "utf8" }).stdout ?? "";
@@ -35,17 +38,19 @@ export class MysqlServer {
   readonly password = "moldau-secret";
   readonly directory = mkdtempSync(join(tmpdir(), "moldau-mysql-"));
   private program: Program | undefined;
+  private serverId = 1;
 
   private constructor(
     readonly flavor: Flavor,
     readonly port: number,
     private readonly args: readonly string[],
+    private readonly folders: string | undefined,
   ) {}
 
-  /** `args` are further server options, such as `--binlog-row-metadata=FULL`. */
-  static async start(flavor: Flavor, args: readonly string[] = []): Promise<MysqlServer> {
-    const template = initializedDirectory(flavor);
-    const server = new MysqlServer(flavor, await freePort(), args);
+  /** `args` are further server options, such as `--binlog-row-metadata=FULL`. `folders` replaces PATH. */
+  static async start(flavor: Flavor, args: readonly string[] = [], folders?: string): Promise<MysqlServer> {
+    const template = initializedDirectory(flavor, folders);
+    const server = new MysqlServer(flavor, await freePort(), args, folders);
     try {
       cpSync(template, join(server.directory, "data"), { recursive: true });
       const account = `'${server.user}'@'${server.host}'`;
@@ -71,10 +76,12 @@ export class MysqlServer {
       ...["--no-defaults", ...COMMON_OPTIONS, ...FLAVOR_OPTIONS[this.flavor]],
       ...[`--datadir=${join(this.directory, "data")}`, `--init-file=${join(this.directory, "init.sql")}`],
       ...[`--socket=${join(this.directory, "socket")}`, `--bind-address=${this.host}`, `--port=${this.port}`],
-      ...["--skip-name-resolve", "--server-id=1", "--log-bin=binlog", "--binlog-format=ROW"],
+      ...["--skip-name-resolve", `--server-id=${this.serverId}`, "--log-bin=binlog", "--binlog-format=ROW"],
       ...["--character-set-server=utf8mb4", ...(this.flavor === "mysql" ? ["--mysqlx=OFF"] : []), ...this.args],
     ];
-    this.program = new Program(spawn(findMysql(this.flavor)!.path, args, { stdio: ["ignore", "pipe", "pipe"] }));
+    this.program = new Program(
+      spawn(findMysql(this.flavor, this.folders)!.path, args, { stdio: ["ignore", "pipe", "pipe"] }),
+    );
     await this.program.printed(/ready for connections/);
   }
 
@@ -110,6 +117,27 @@ export class MysqlServer {
     await this.program?.stop("SIGKILL");
   }
 
+  /** Copies the data and the binlog at one instant, as a snapshot of the disk does. No transaction may commit meanwhile. */
+  async backUp(): Promise<void> {
+    await this.query("FLUSH LOCAL ENGINE LOGS");
+    this.program!.child.kill("SIGSTOP");
+    cpSync(join(this.directory, "data"), join(this.directory, "backup"), { recursive: true });
+    this.program!.child.kill("SIGCONT");
+  }
+
+  /** Kills the server, and starts it on the data of `backUp`. Another server has its own id and UUID. */
+  async restore({ isAnotherServer }: { isAnotherServer: boolean }): Promise<void> {
+    await this.kill();
+    const data = join(this.directory, "data");
+    rmSync(data, { recursive: true });
+    renameSync(join(this.directory, "backup"), data);
+    if (isAnotherServer) {
+      rmSync(join(data, "auto.cnf"), { force: true });
+      this.serverId++;
+    }
+    await this.restart();
+  }
+
   /** A clean shutdown. The data stays. */
   async shutDown(): Promise<void> {
     await this.query("SHUTDOWN");
@@ -124,8 +152,8 @@ export class MysqlServer {
 }
 
 /** Initializing takes several seconds, so the result is cached for each version. */
-function initializedDirectory(flavor: Flavor): string {
-  const server = findMysql(flavor);
+function initializedDirectory(flavor: Flavor, folders: string | undefined): string {
+  const server = findMysql(flavor, folders);
   if (server === undefined) throw new Error(`No ${flavor} server is on PATH.`);
   const directory = join(__dirname, "../apache-kafka/.work", `${flavor}-${server.version}`);
   if (existsSync(directory)) return directory;

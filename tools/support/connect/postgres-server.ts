@@ -1,7 +1,16 @@
 // A temporary PostgreSQL server on a loopback port, with logical decoding enabled.
 import { type ChildProcess, execFile, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, chownSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  chownSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
@@ -81,15 +90,19 @@ export class PostgresServer {
     }
   }
 
-  /** Starts the server on its data and port, after `kill` or `shutDown`. */
-  async restart(): Promise<void> {
+  /** Starts the server on its data and port, after `kill` or `shutDown`. `settings` apply until it stops. */
+  async restart(settings: readonly string[] = []): Promise<void> {
     // After kill -9, the lock file names a process that may not have been reaped yet.
     rmSync(join(this.data, "postmaster.pid"), { force: true });
-    const child = spawn(join(this.programs, "postgres"), ["-D", this.data], {
-      ...this.account,
-      cwd: this.folder,
-      stdio: ["ignore", "ignore", "pipe"],
-    });
+    const child = spawn(
+      join(this.programs, "postgres"),
+      ["-D", this.data, ...settings.flatMap((each) => ["-c", each])],
+      {
+        ...this.account,
+        cwd: this.folder,
+        stdio: ["ignore", "ignore", "pipe"],
+      },
+    );
     this.process = child;
     const quit = (): void => void child.kill("SIGQUIT");
     process.once("exit", quit);
@@ -104,13 +117,45 @@ export class PostgresServer {
 
   /** kill -9 of the server and all its processes. */
   async kill(): Promise<void> {
-    const server = this.running();
-    if (!server) return;
-    // Each child has its own process group. A stopped server starts no more of them.
-    server.kill("SIGSTOP");
-    const children = execFileSync("pgrep", ["-P", String(server.pid)], { encoding: "utf8" });
-    for (const pid of children.trim().split("\n")) process.kill(Number(pid), "SIGKILL");
+    if (!this.running()) return;
+    this.signalChildren("SIGKILL");
     await this.signal("SIGKILL");
+  }
+
+  /** Copies the data at one instant, as a snapshot of the disk does. The copy has the replication slots. */
+  backUp(): void {
+    this.signalChildren("SIGSTOP");
+    execFileSync("cp", ["-a", this.data, join(this.folder, "backup")]);
+    this.signalChildren("SIGCONT");
+    this.process!.kill("SIGCONT");
+  }
+
+  /**
+   * Kills the server, and starts it on the data of `backUp`: as it is, as a standby that is promoted, or with the WAL up to a
+   * restore point. The last two begin a new timeline.
+   */
+  async restore(how: "as-it-is" | "promoted" | { readonly restorePoint: string }): Promise<void> {
+    await this.kill();
+    const former = join(this.folder, "former");
+    renameSync(this.data, former);
+    renameSync(join(this.folder, "backup"), this.data);
+    if (how !== "as-it-is") this.writeFile(how === "promoted" ? "data/standby.signal" : "data/recovery.signal", "");
+    const recovery = typeof how === "object" && [
+      `restore_command=cp ${former}/pg_wal/%f %p`,
+      `recovery_target_name=${how.restorePoint}`,
+      "recovery_target_action=promote",
+    ];
+    await this.restart(recovery || []);
+    if (how === "promoted") await this.query("SELECT pg_promote()");
+    await until("the recovery ends", async () => (await this.query("SELECT WHERE pg_is_in_recovery()")).length === 0);
+    rmSync(former, { recursive: true });
+  }
+
+  /** Each child has its own process group. The server is stopped first, so that it starts no more of them. */
+  private signalChildren(signal: NodeJS.Signals): void {
+    this.process!.kill("SIGSTOP");
+    const children = execFileSync("pgrep", ["-P", String(this.pid)], { encoding: "utf8" });
+    for (const pid of children.trim().split("\n")) process.kill(Number(pid), signal);
   }
 
   /** A fast shutdown, as `pg_ctl stop` does by default. The data stays. */

@@ -22,7 +22,6 @@ const faults: Readonly<Record<string, readonly Row[]>> = {
     ["real-value-counts-as-placeholder", "jdbc/src/sink/changes.ts", "isLiteral(record, name)", "false"],
     ["added-column-has-no-default", "jdbc/src/sink/target-table.ts", "${this.defaultOf(field)}", ""],
     ["superseded-row-is-inserted", "jdbc/src/sink/statements.ts", 'change.partial === "superseded"', "false"],
-    ["right-copy-is-reported", "change-capture/src/states/table-states.ts", "stale === 0", "false"],
     ["copy-checks-foreign-keys", "jdbc/src/sink/sink-task.ts", "unchecked.add(name)", "void 0"],
   ],
   mariadb: [

@@ -5,19 +5,21 @@ import {
   type SourceConnector,
   type SourceHarness,
   type SourceRecord,
+  type SourceState,
   type StoredOffset,
   type Struct,
   type TableStatus,
+  type TableTopics,
   testSource,
-  type TopicComparison,
 } from "@moldau/connect";
-import { compareTopic } from "./compare";
+import { asCapture, isCapture, repairsTopics } from "@moldau/extensions";
 import type { Config } from "./schema";
+import { MemoryTopics } from "./table-topics";
 
 const CHECKPOINT = "checkpoint";
 const STALL_MS = 30_000;
 
-export const tableOf = ({ topic }: SourceRecord): string | undefined => topic.split(".")[2]?.replace(/_p\d+$/, "");
+const tableOf = ({ topic }: SourceRecord): string | undefined => topic.split(".")[2]?.replace(/_p\d+$/, "");
 
 export class CaptureTask {
   /** All topics, in one order. */
@@ -25,18 +27,18 @@ export class CaptureTask {
   /** The positions in `records` from which earlier records may repeat. */
   readonly replays: number[] = [];
   readonly warnings: string[] = [];
-  readonly notices: string[] = [];
   tables = (): readonly TableStatus[] => [];
-  /** Runs the comparison that the connector has requested. The task must have caught up. */
-  comparison: (() => Promise<void>) | undefined;
   /** The open incidents that health would show, by key. */
   readonly incidents = new Map<string, string>();
+  /** The keys of all incidents that have ever been open. */
+  readonly reported = new Set<string>();
   /** The server has ended the task's connections, which justifies one failure. */
   isDisconnected = false;
   isInSnapshot = true;
   /** The last offset ended the snapshot, whose transaction stays open until the next step. */
   holdsSnapshot = false;
   private harness: SourceHarness | undefined;
+  private topics: MemoryTopics | undefined;
   private stored = { offsets: [] as StoredOffset[], records: 0, isInSnapshot: true };
 
   constructor(
@@ -49,9 +51,9 @@ export class CaptureTask {
     return this.harness !== undefined;
   }
 
-  get hasIncrementalWork(): boolean {
-    const entry = this.stored.offsets.find(({ partition }) => partition.__state === "incremental-snapshots");
-    return entry !== undefined && !String(entry.offset.value).includes('"requests":[]');
+  /** Whether a table is being read, compared or repaired. */
+  get isBusy(): boolean {
+    return this.tables().some(({ state }) => ["SNAPSHOTTING", "CHECKING", "REPAIRING"].includes(state));
   }
 
   hasMark(id: number): boolean {
@@ -72,6 +74,7 @@ export class CaptureTask {
         this.isInSnapshot = Boolean(record.sourceOffset.snapshot);
         if (stores || (!this.isExactlyOnce && "isBarrier" in record && record.isBarrier))
           this.stored = { offsets: harness.commit(), records: this.records.length, isInSnapshot: this.isInSnapshot };
+        await this.topics?.comparing;
         return;
       }
     } catch (error) {
@@ -89,7 +92,6 @@ export class CaptureTask {
   async crash(): Promise<void> {
     await this.harness?.close();
     this.harness = undefined;
-    this.comparison = undefined;
     this.isDisconnected = false;
     this.isInSnapshot = this.stored.isInSnapshot;
     if (this.isExactlyOnce) this.records.length = this.stored.records;
@@ -97,39 +99,43 @@ export class CaptureTask {
   }
 
   private async start(): Promise<SourceHarness> {
-    const { source, config, isExactlyOnce } = this;
+    const { source, isExactlyOnce } = this;
+    const given = Object.fromEntries(Object.entries(this.config).map(([key, value]) => [key, String(value)]));
+    const config = isCapture(given) ? asCapture(given) : given;
     const incidents: Log["incidents"] = {
-      open: ({ key, message, repair }) => void this.incidents.set(key, `${message} ${repair}`),
+      open: ({ key, message, repair }) => {
+        this.incidents.set(key, `${message} ${repair}`);
+        this.reported.add(key);
+      },
       resolve: (key) => void this.incidents.delete(key),
     };
-    const extend = (context: Parameters<SourceConnector["read"]>[0]): typeof context => ({
-      ...context,
-      log: { ...context.log, incidents },
-      reportTables: (current) => void (this.tables = current),
-      compareTable: (name) =>
-        new Promise<TopicComparison>((resolve, reject) => {
-          const { connectorName, config, properties, signal, access } = context;
-          const log = { debug() {}, info() {}, warn() {} };
-          this.comparison = () => {
-            this.comparison = undefined;
-            return source.openTable!({ connectorName, config, properties, signal, access, log }, name)
-              .then((table) => compareTopic(table, this.records).finally(() => table.close()))
-              .then(resolve, reject);
-          };
-        }),
-    });
+    const extend = (context: Parameters<SourceConnector["read"]>[0]) => {
+      const { connectorName, config, properties, signal, access } = context;
+      const quiet = { connectorName, config, properties, signal, access, log: { debug() {}, info() {}, warn() {} } };
+      const topics = new MemoryTopics(this.records, (name) => source.openTable!(quiet, name));
+      this.topics = topics;
+      const ofConnector: TableTopics = { compare: (name, options) => topics.compare(name, options) };
+      return {
+        ...context,
+        log: { ...context.log, incidents },
+        reportTables: (current: () => readonly TableStatus[]) => void (this.tables = current),
+        ...(repairsTopics(given) && { tableTopics: isCapture(given) ? topics : ofConnector }),
+      };
+    };
+    const review = (state: SourceState): void => this.topics!.review(state);
     const withCheckpoints: SourceConnector = {
       ...source,
       validate: undefined,
       async *read(context) {
-        for await (const items of source.read(extend(context)))
+        for await (const items of source.read(extend(context))) {
+          if (isCapture(given)) review(context.state!);
           yield [items]
             .flat()
             .map((item) => (item.topic === undefined ? { ...item, topic: CHECKPOINT, value: null } : item));
+        }
       },
     };
-    const onLog = (level: string, message: string): void =>
-      void (level === "warn" ? this.warnings : this.notices).push(message);
+    const onLog = (level: string, message: string): void => void (level === "warn" && this.warnings.push(message));
     return (this.harness ??= await testSource(withCheckpoints, {
       config,
       isExactlyOnce,

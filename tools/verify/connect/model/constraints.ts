@@ -58,7 +58,7 @@ export async function checkConstraints(options: Options, seed: number, trace: st
   for (const name of Object.keys(TABLES)) {
     const sql = `SELECT * FROM ${name} ORDER BY id`;
     const [rows, copied] = [await dialect.query("shop", sql), await dialect.query("copy", sql)];
-    compareCopy({ name, id: "id" }, { rows, copied, lacking: [], keepsOldRows: false });
+    compareCopy({ name, id: "id" }, { rows, copied });
   }
 }
 
@@ -66,7 +66,13 @@ async function capture({ dialect, subject }: Options, dice: Dice, trace: string[
   const source = dialect.isPostgres ? subject.postgresConnector : subject.mysqlSource;
   const task = new CaptureTask(
     source,
-    { ...dialect.sourceConfig, ...dialect.administrator, "topic.prefix": "p" },
+    {
+      ...dialect.sourceConfig,
+      ...dialect.administrator,
+      "topic.prefix": "p",
+      // Repairs would hide whether the sink repeats the cascades.
+      "stale.rows.handling.mode": "report",
+    },
     false,
   );
   try {

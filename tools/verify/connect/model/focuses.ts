@@ -11,8 +11,10 @@ export interface Focus {
   readonly types?: RegExp;
   /** Selects the scenario's only migration, by its statements. */
   readonly migration?: RegExp;
-  /** The connector has `capture=true`. Otherwise it has that in every second odd seed on PostgreSQL. */
+  /** The connector has `capture=true`. Otherwise it has that in every fourth seed. */
   readonly isCapture?: boolean;
+  /** The stream must have all changes. The default is true without a migration. */
+  readonly needsNoRepair?: boolean;
   /** The migration comes before the task has stored the offset of a row. */
   readonly isEarly?: boolean;
 }

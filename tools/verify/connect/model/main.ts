@@ -13,12 +13,13 @@ import { startPostgres } from "./postgres";
 import { type Options, Scenario } from "./scenario";
 import type { Dialect } from "./schema";
 
-const { POSTGRESQL_18_BIN } = process.env;
+const { POSTGRESQL_18_BIN, MYSQL_9_BIN } = process.env;
 const servers: Readonly<Record<string, () => Promise<Dialect> | undefined>> = {
   postgresql: () => (findPostgres() ? startPostgres() : undefined),
   "postgresql-18": () => (POSTGRESQL_18_BIN ? startPostgres(POSTGRESQL_18_BIN) : undefined),
   mariadb: () => findMysql("mariadb") && startMysql("mariadb"),
   mysql: () => findMysql("mysql") && startMysql("mysql"),
+  "mysql-9": () => (MYSQL_9_BIN ? startMysql("mysql", MYSQL_9_BIN) : undefined),
 };
 
 const usage = `Usage: npm run verify -- capture-model [${Object.keys(servers).join(" | ")}]... [options]
@@ -29,8 +30,10 @@ Changes databases at random while their capture fails, and compares the events w
   --trace                print each seed's statements
   --focus NAME           only seeds with this focus
   --constraints          only check a target that has the source's constraints
+  --losses               in every seed, the database fails over or is restored, and loses commits
   --life                 a capture in a real cluster, with retention, removal and a standby; --only PATTERN selects events
   --exactly-once         with --life: the workers deliver exactly once
+  --cluster DIRECTORY    with --life: the cluster of another checkout, such as a release that must fail
   --mutants              each planted fault must be found; --only PATTERN selects some
   --release DIRECTORY    continue from the offsets of an installed checkout
 
@@ -43,8 +46,10 @@ const { values, positionals } = parseArgs({
     first: { type: "string", default: "1" },
     mutants: { type: "boolean" },
     constraints: { type: "boolean" },
+    losses: { type: "boolean" },
     life: { type: "boolean" },
     "exactly-once": { type: "boolean" },
+    cluster: { type: "string" },
     focus: { type: "string" },
     only: { type: "string", default: "" },
     release: { type: "string" },
@@ -81,19 +86,19 @@ async function attempt(options: Options, seed: number, focus = focusOf(options, 
 }
 
 async function runSeeds(server: string, options: Options): Promise<boolean> {
-  const sums = { equal: 0, reported: 0, needless: 0, rows: 0 };
+  const sums = { equal: 0, repaired: 0, rows: 0 };
   let passed = 0;
   for (const [index, seed] of seeds.entries()) {
     const result = await attempt(options, seed);
-    for (const key of ["equal", "reported", "needless", "rows"] as const) sums[key] += result[key];
+    for (const key of ["equal", "repaired", "rows"] as const) sums[key] += result[key];
     if (!result.error) passed++;
     else
       console.log(
-        `FAILED ${result.error.message}\n  npm run verify -- capture-model ${server} --first=${seed} --seeds=1 --trace${values.constraints ? " --constraints" : ""}${values.focus ? ` --focus=${values.focus}` : ""}${values.release ? ` --release=${values.release}` : ""}`,
+        `FAILED ${result.error.message}\n  npm run verify -- capture-model ${server} --first=${seed} --seeds=1 --trace${values.constraints ? " --constraints" : ""}${values.losses ? " --losses" : ""}${values.focus ? ` --focus=${values.focus}` : ""}${values.release ? ` --release=${values.release}` : ""}`,
       );
     if ((index + 1) % 20 > 0 && index + 1 < seeds.length) continue;
     console.log(
-      `${server}: ${passed} of ${index + 1} seeds passed; ${sums.equal} tables equal, ${sums.reported} reported and repaired, ${sums.needless} needless reports, ${sums.rows} rows`,
+      `${server}: ${passed} of ${index + 1} seeds passed; ${sums.equal} tables equal, ${sums.repaired} of them after a repair, ${sums.rows} rows`,
     );
   }
   return passed === seeds.length;
@@ -105,6 +110,7 @@ function live(server: string, options: Options): Promise<boolean> {
     isExactlyOnce: Boolean(values["exactly-once"]),
     traces: Boolean(values.trace),
     only: values.only,
+    checkout: values.cluster,
   });
 }
 
@@ -144,6 +150,7 @@ async function main(): Promise<void> {
         dialect,
         subject,
         release,
+        losesCommits: values.losses,
       }).finally(() => dialect.stop()))
     )
       process.exitCode = 1;

@@ -41,18 +41,25 @@ const all: ColumnType[] = [
 const NO_SUCH_THREAD = 1094;
 const ACCOUNT = "capture";
 
-export async function startMysql(flavor: Flavor): Promise<Dialect> {
-  const server = await MysqlServer.start(flavor, [
-    "--innodb-flush-log-at-trx-commit=0",
-    "--sync-binlog=0",
-    "--innodb-file-per-table=0",
-    "--default-time-zone=+00:00",
-  ]);
+export async function startMysql(flavor: Flavor, programs?: string): Promise<Dialect> {
+  const server = await MysqlServer.start(
+    flavor,
+    [
+      "--innodb-flush-log-at-trx-commit=0",
+      "--sync-binlog=0",
+      "--innodb-file-per-table=0",
+      "--default-time-zone=+00:00",
+    ],
+    programs,
+  );
   const open = () =>
     server.connect({ charset: "utf8mb4", typeCast: (field) => field.buffer()?.toString("latin1") ?? null });
   const clients = { shop: await open(), copy: await open() };
   const query: Dialect["query"] = async (database, sql) => (await clients[database].query(sql))[0] as Row[];
   const { host, port, user, password } = server;
+  const hasVectors = await server.query("SELECT VECTOR_DIM(NULL)").then(Boolean, () => false);
+  const uuid: ColumnType = ["uuid", "'123e4567-e89b-12d3-a456-426614174000'"];
+  const vector: ColumnType = ["vector(3)", "TO_VECTOR('[1.5,-0.1,3e38]')", "TO_VECTOR('[0]')"];
   await query(
     "shop",
     `CREATE USER ${ACCOUNT}@'${host}' IDENTIFIED BY '${password}';
@@ -70,6 +77,7 @@ export async function startMysql(flavor: Flavor): Promise<Dialect> {
       "database.ssl.mode": "disabled",
       "database.allowPublicKeyRetrieval": true,
     },
+    exactKeys: {},
     administrator: { "database.user": user },
     sinkConfig: {
       "connection.url": `jdbc:mysql://${host}:${port}/copy?useSSL=false&allowPublicKeyRetrieval=true`,
@@ -77,13 +85,17 @@ export async function startMysql(flavor: Flavor): Promise<Dialect> {
       "connection.password": password,
     },
     traits: ["plain", "plain", "generated", "generated virtual", ...(flavor === "mysql" ? ["generated key"] : [])],
-    types: { all: flavor === "mysql" ? all : [...all, ["uuid", "'123e4567-e89b-12d3-a456-426614174000'"]], key, added },
+    types: {
+      all: [...all, ...(flavor === "mariadb" ? [uuid] : []), ...(hasVectors ? [vector, vector] : [])],
+      key,
+      added,
+    },
     query,
     administer: (sql) => query("shop", sql),
     async openSession() {
       const connection = await server.connect({ database: "shop", charset: "utf8mb4" });
       await connection.query("SET lock_wait_timeout = 1, innodb_lock_wait_timeout = 1");
-      return { query: (sql) => connection.query(sql), close: () => connection.end() };
+      return { query: (sql) => connection.query(sql), close: async () => connection.destroy() };
     },
     async disconnect() {
       for (const { id } of await query(
@@ -99,6 +111,23 @@ export async function startMysql(flavor: Flavor): Promise<Dialect> {
       for (const name of ["shop", "copy"] as const)
         await query(name, `DROP DATABASE IF EXISTS ${name}; CREATE DATABASE ${name}; USE ${name}`);
       await query("shop", "FLUSH BINARY LOGS");
+    },
+    async prepareLoss(loss, kept) {
+      await kept();
+      await server.backUp();
+      return async () => {
+        const file = Number((await query("shop", "SHOW BINARY LOGS")).at(-1)!.Log_name!.split(".")[1]);
+        const [setting] = await query("shop", "SELECT @@GLOBAL.binlog_row_metadata AS metadata");
+        await server.restore({ isAnotherServer: loss === "failover" });
+        for (const name of ["shop", "copy"] as const) {
+          clients[name] = await open();
+          await query(name, `USE ${name}`);
+        }
+        await query("shop", `SET GLOBAL binlog_row_metadata = ${setting!.metadata}`);
+        // A backup that lacks the binlog begins it again, and in time reaches the same name of a file.
+        if (loss === "point-in-time restore")
+          await query("shop", `RESET ${flavor === "mysql" ? "BINARY LOGS AND GTIDS" : "MASTER"} TO ${file}`);
+      };
     },
     stop: () => server.stop(),
   };

@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { PostgresServer } from "../../../support/connect/postgres-server";
 import { until } from "@moldau/e2e-support";
 import { type ColumnType, type Dialect, PLACEHOLDER, type Row } from "./schema";
@@ -47,6 +48,7 @@ const all: ColumnType[] = [
   ["int4range", "'[1,5)'", "'empty'"],
   ["int4multirange", "'{[1,2),[4,6)}'"],
   ["tsvector", "'a:1 b'"],
+  ["tsquery", "'a & !(b <-> c:*)'", "''"],
   ["mood", "'sad'", "'ok'"],
   ["positive", "1"],
   ["point", "'(1.5,-2)'"],
@@ -67,18 +69,21 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
   server.writeFile("data/pg_hba.conf", "host all all 127.0.0.1/32 trust");
   await server.query("SELECT pg_reload_conf()");
   await server.query(`CREATE ROLE ${ROLE} LOGIN REPLICATION`);
-  const open = async (name: string) => {
+  for (const name of ["shop", "copy"]) {
     await server.query(`CREATE DATABASE ${name} OWNER ${ROLE}`);
-    const client = await server.connect(name);
-    await client.query(
-      "CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE DOMAIN positive AS int CHECK (VALUE > 0)",
+    await server.query(
+      `CREATE EXTENSION hstore; CREATE TYPE mood AS ENUM ('sad', 'ok'); CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+       ALTER TYPE mood OWNER TO ${ROLE}`,
+      name,
     );
-    return client;
+  }
+  const connect = async () => {
+    const [shop, copy] = [await server.connect("shop"), await server.connect("copy")];
+    await shop.query(`SET ROLE ${ROLE}`);
+    return { shop, copy, administrator: await server.connect("shop") };
   };
-  const clients = { shop: await open("shop"), copy: await open("copy") };
-  await clients.shop.query(`ALTER TYPE mood OWNER TO ${ROLE}; SET ROLE ${ROLE}`);
-  const administrator = await server.connect("shop");
-  const administer = async (sql: string) => [await administrator.query<Row>(sql)].flat().at(-1)!.rows;
+  let clients = await connect();
+  const administer = async (sql: string) => [await clients.administrator.query<Row>(sql)].flat().at(-1)!.rows;
   const query: Dialect["query"] = async (database, text) =>
     [await clients[database].query<Row>({ text, types: { getTypeParser: () => String } })].flat().at(-1)!.rows;
   const disconnect = async (): Promise<void> => {
@@ -86,6 +91,8 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
     await until("the connector's sessions end", async () => (await administer(sql)).length === 0);
   };
   const isVersion18 = Number((await query("shop", "SHOW server_version_num"))[0]!.server_version_num) >= 180_000;
+  // Each snapshot that a seed leaves open exceeds this limit.
+  if (isVersion18) await administer(`ALTER ROLE ${ROLE} SET transaction_timeout = '50ms'`);
   const { host, port, user, password } = server;
   return {
     isPostgres: true,
@@ -95,10 +102,8 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
       "database.port": port,
       "database.user": ROLE,
       "database.dbname": "shop",
-      "database.sslmode": "disable",
-      "include.unknown.datatypes": true,
-      "interval.handling.mode": "string",
     },
+    exactKeys: { "include.unknown.datatypes": true, "interval.handling.mode": "string" },
     administrator: { "database.user": user, "database.password": password },
     sinkConfig: {
       "connection.url": `jdbc:postgresql://${host}:${port}/copy?sslmode=disable`,
@@ -138,6 +143,18 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
         const tables = await query(database, "SELECT tablename FROM pg_tables WHERE schemaname = 'public'");
         if (tables.length > 0) await query(database, `DROP TABLE ${tables.map(({ tablename }) => tablename).join()}`);
       }
+    },
+    async prepareLoss(loss, kept) {
+      const restorePoint = loss === "point-in-time restore" && randomUUID();
+      if (restorePoint) server.backUp();
+      await kept();
+      if (restorePoint) await administer(`SELECT pg_create_restore_point('${restorePoint}')`);
+      else server.backUp();
+      return async () => {
+        if (restorePoint) await server.restore({ restorePoint });
+        else await server.restore(loss === "failover" ? "promoted" : "as-it-is");
+        clients = await connect();
+      };
     },
     stop: () => server.stop(),
   };

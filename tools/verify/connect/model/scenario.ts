@@ -1,24 +1,24 @@
-// One seed. Each table must equal its copy, unless the connector has named the table after a migration. The operator then
-// takes an incremental snapshot into an empty copy, which must equal the table too.
+// One seed. Each table must equal its copy, whatever the connector has reported. The operator then takes an incremental
+// snapshot into an empty copy, which must equal the table too.
 import assert from "node:assert/strict";
 import { formatJson, type SinkRecord, type SourceConnector, type SourceRecord, testSink } from "@moldau/connect";
-import { CaptureTask, tableOf } from "./capture-task";
-import { checkRepeats, compacted, compactedKeys, compareCopy, type Excuses, isIncremental } from "./compare";
+import { CaptureTask } from "./capture-task";
+import { checkRepeats, compacted, compactedKeys, compareCopy, isIncremental } from "./compare";
 import { FORMATS, throughConverter } from "./converters";
 import type { Focus } from "./focuses";
 import type { Subject } from "./load-subject";
-import { type ColumnType, type Config, createTable, type Dialect, Dice, type Table } from "./schema";
+import { type ColumnType, type Config, createTable, type Dialect, Dice, LOSSES, type Table } from "./schema";
 import { Workload } from "./workload";
 
 const STEPS = 24;
 const FOCUSED_STEPS = 10;
 /** A running PostgreSQL task publishes new tables and reviews the catalog at this interval. */
 const REVIEW_MS = 30_000;
+/** Replacing a server takes as long as several seeds, which a brief run spares. */
+const FIRST_SEED_WITH_LOSS = 10;
 const RACING_UPDATES = 25;
-const NAMED_TABLE = /connect snapshot \S+ \w+\.([a-z\d]+)/;
-const SURPLUS = /but its copies keep their rows|rows that the table no longer has/;
-/** To the connector, a partition with a topic of its own is a table, whose copy may outlive it. */
-const DROPPED_PARTITION = /^public\.([a-z\d]+)_p\d+ was dropped/;
+/** The marks after which the connector must have repaired all tables. */
+const SETTLING_MARKS_MAX = 500;
 const SINK = {
   "insert.mode": "upsert",
   "pk.mode": "record_key",
@@ -33,11 +33,13 @@ export interface Options {
   /** It starts the capture, and `subject` continues from its offsets. */
   readonly release?: Subject | undefined;
   readonly focus?: Focus | undefined;
+  /** The database loses commits in every seed, and not only in every fifth. */
+  readonly losesCommits?: boolean | undefined;
 }
 
 export class Scenario {
   readonly trace: string[] = [];
-  readonly totals = { equal: 0, reported: 0, needless: 0, rows: 0 };
+  readonly totals = { equal: 0, repaired: 0, rows: 0 };
   private readonly dialect: Dialect;
   private readonly dice: Dice;
   private readonly workload: Workload;
@@ -47,9 +49,11 @@ export class Scenario {
   /** PostgreSQL's publication, or MySQL's binlog_row_metadata. `partial` has a column list and a row filter. */
   private readonly setting: "all_tables" | "filtered" | "partial" | "MINIMAL" | "FULL";
   private readonly isViaRoot: boolean | undefined;
-  /** Only the values are those of a capture, because the worker's part is missing. */
   private readonly isCapture: boolean;
   private marks = 0;
+  private hasLostCommits = false;
+  /** The lines of the trace before the connector's first start. */
+  private setUpLines = 0;
 
   constructor(
     private readonly options: Options,
@@ -72,8 +76,9 @@ export class Scenario {
       const matching = all.filter((type) => focus?.types?.test(type.join()));
       return matching.length > 0 ? matching : all;
     };
-    this.isCapture = focus ? Boolean(focus.isCapture) : dialect.isPostgres && !release && seed % 4 === 3;
-    const exact = this.isCapture ? dialect.captureTypes! : [];
+    // In earlier releases, only a capture repairs its topics.
+    this.isCapture = focus ? Boolean(focus.isCapture) : release !== undefined || seed % 4 === 3;
+    const exact = (this.isCapture && !release && dialect.captureTypes) || [];
     const types = { ...dialect.types, key: focused(key), all: focused([...dialect.types.all, ...exact, ...exact]) };
     this.isViaRoot = focus ? focus.isViaRoot : dialect.isPostgres && !release && orDefault(dice.oneIn(3), false);
     this.workload = new Workload(
@@ -82,13 +87,17 @@ export class Scenario {
     );
     this.config = {
       ...dialect.sourceConfig,
-      ...((this.setting === "all_tables" || !dialect.isPostgres) && dialect.administrator),
+      ...(this.setting === "all_tables" && dialect.administrator),
       "topic.prefix": "p",
-      "table.exclude.list": ".*ghost.*",
-      ...orDefault<Config>({ "skipped.operations": "none", "incremental.snapshot.chunk.size": 4 }, {}),
       ...(this.isCapture && { capture: true }),
+      ...(release && dialect.exactKeys),
+      ...((!hasDefaults || focus) && { "table.exclude.list": ".*ghost.*" }),
+      ...(!hasDefaults && { "incremental.snapshot.chunk.size": 4 }),
       ...(this.isViaRoot && { "publish.via.partition.root": true }),
-      ...(this.setting === "all_tables" && { "publication.autocreate.mode": "all_tables" }),
+      ...(dialect.isPostgres &&
+        (!hasDefaults || focus) && {
+          "publication.autocreate.mode": this.setting === "partial" ? "disabled" : this.setting,
+        }),
     };
     const isExactlyOnce = orDefault(!dice.oneIn(3), false);
     this.task = new CaptureTask(this.sourceOf(release ?? subject), this.config, isExactlyOnce);
@@ -97,21 +106,24 @@ export class Scenario {
 
   async run(): Promise<void> {
     const { task, workload, totals } = this;
+    const losesCommits = this.options.losesCommits ?? (this.seed >= FIRST_SEED_WITH_LOSS && this.seed % 5 === 0);
+    const lossStep = losesCommits ? new Dice(-this.seed).below(STEPS) : -1;
     try {
       await this.setUp();
       if (this.options.focus) await this.runFocused(this.options.focus);
-      else for (let step = 0; step < STEPS; step++) await this.step();
+      else for (let step = 0; step < STEPS; step++) await (step === lossStep ? this.loseCommits() : this.step());
       await this.catchUp();
       await this.review();
       checkRepeats(task.records, task.replays);
-      // No table joins a focused scenario's publication, so a snapshot would stand in for changes that the stream has lost.
-      if (this.options.focus) assert.ok(!task.records.some(isIncremental), "rows were read again without a request");
+      const { focus } = this.options;
+      // A snapshot would stand in for changes that the stream has lost.
+      if (focus?.needsNoRepair ?? (focus && !focus.migration))
+        assert.ok(!task.records.some(isIncremental), "rows were read again without a cause");
       for (const warning of task.warnings) assert.ok(this.hasCause(warning), `a warning without a cause: ${warning}`);
-      const reported: Table[] = [];
-      for (const table of workload.tables) if (await this.judge(table)) reported.push(table);
-      totals.reported = reported.length;
-      totals.equal = workload.tables.length - reported.length;
-      await this.repair(reported.length > 0 ? reported : workload.tables.slice(0, 1));
+      assert.deepEqual([...task.incidents.values()], []);
+      for (const table of workload.tables) await this.judge(table);
+      totals.equal = workload.tables.length;
+      await this.snapshot(workload.tables[0]!);
     } finally {
       this.trace.push(...new Set(task.warnings.map((warning) => `-- warning: ${warning}`)));
       await task.crash();
@@ -129,58 +141,42 @@ export class Scenario {
     if (this.dice.oneIn(2)) await this.execute(this.workload.transaction());
   }
 
-  /** The task keeps running. It reviews the catalog between the two marks. */
+  /** The task keeps running. It reviews the catalog between two marks, and brings a new column to an idle table's topic as much later. */
   private async review(): Promise<void> {
-    this.options.subject.advanceClock(REVIEW_MS);
-    await this.catchUp();
-    do {
+    for (let round = 0; round < 2; round++) {
+      this.options.subject.advanceClock(REVIEW_MS);
       await this.catchUp();
-      await this.task.comparison?.();
-    } while (this.task.tables().some(({ state }) => state === "CHECKING"));
+      await this.catchUp();
+    }
   }
 
-  /** Returns whether the table needs a repair. An incident is needless if the copy equals the table without one. */
-  private async judge(table: Table): Promise<boolean> {
+  private async judge(table: Table): Promise<void> {
     const { task, totals, dialect } = this;
     const isOwn = (name: string): boolean => name.replace(/_p\d+$/, "") === `${dialect.namespace}.${table.name}`;
-    const has = (kind: string) =>
-      [...task.incidents.keys()].some((key) => key.startsWith(kind) && isOwn(key.split(":")[1]!));
-    const [isStale, hasSurplus, lacking] = [has("stale-rows"), has("surplus-rows"), this.lackingColumns(table)];
-    const lostPartition = task.notices.some((each) => DROPPED_PARTITION.exec(each)?.[1] === table.name);
-    const excuses = { lacking, keepsOldRows: hasSurplus || lostPartition };
-    assert.equal(
-      task.tables().some(({ name, state }) => isOwn(name) && state === "STALE"),
-      isStale || hasSurplus,
-      `the state of ${table.name}`,
-    );
+    for (const { name, state } of task.tables()) assert.ok(!isOwn(name) || state === "IN_SYNC", `${name} is ${state}`);
+    const wasRepaired = [...task.reported].some((key) => isOwn(key.split(":")[1] ?? ""));
+    if (wasRepaired) totals.repaired++;
+    const wasMigrated = table.mayBeStale || table.wasTruncated || table.columns.some(({ isAdded }) => isAdded);
+    const hasJoined =
+      this.trace.findLastIndex((line) => line.startsWith(`CREATE TABLE ${table.name}`)) >= this.setUpLines;
     assert.ok(
-      table.mayBeStale || (!isStale && (table.wasTruncated || !hasSurplus)),
+      !wasRepaired || wasMigrated || hasJoined || this.hasLostCommits,
       `${table.name} was reported without a reason`,
     );
-    const isRight = () =>
-      this.compare(table, task.records).then(
-        () => true,
-        () => false,
-      );
-    if ((isStale || hasSurplus) && (await isRight())) {
-      totals.needless++;
-      assert.fail(`${table.name} was reported, although its copy is right`);
-    }
-    if (!isStale && !lacking.includes(table.id)) {
-      // The copy has the table's last columns, which events from before a migration may not fit.
-      await this.compare(table, task.records, excuses).catch(async (error: Error) => {
-        if (error.name !== "DataError" || !table.mayBeStale) throw error;
-        if (!excuses.keepsOldRows)
-          await this.compare(table, compacted(this.recordsOf(table.name, task.records)), excuses);
-      });
-    }
-    return isStale || excuses.keepsOldRows || lacking.length > 0;
+    // The copy has the table's last columns, which events from before a migration may not fit.
+    const readCompacted = () => this.compare(table, compacted(this.recordsOf(table, task.records)));
+    if (table.id !== "id") return readCompacted();
+    await this.compare(table, task.records).catch((error: Error) => {
+      if (error.name !== "DataError" || !table.mayBeStale) throw error;
+      return readCompacted();
+    });
   }
 
   /** `verify` must find no difference between the events of a snapshot and the copy that equals their table. */
-  private async verify({ name }: Table, all: readonly SourceRecord[]): Promise<void> {
+  private async verify(table: Table, all: readonly SourceRecord[]): Promise<void> {
+    const { name } = table;
     const { debeziumSink } = this.options.subject;
-    const records = compacted(this.recordsOf(name, all)) as SinkRecord[];
+    const records = compacted(this.recordsOf(table, all)) as SinkRecord[];
     if (records.length === 0) return;
     const validate: typeof debeziumSink.validate = async (context) => {
       const copy = await debeziumSink.openCopy!(
@@ -198,11 +194,11 @@ export class Scenario {
     await (await testSink({ ...debeziumSink, validate }, { config })).close();
   }
 
-  /** `run` checks the causes of the warnings that excuse something. */
   private hasCause(warning: string): boolean {
     const hasRun = (statement: string) => this.trace.some((line) => new RegExp(`^(${statement})\\b`).test(line));
     if (warning.startsWith(".*ghost.* in table.exclude.list matches no table")) return true;
     if (/generated columns? .*left out/.test(warning)) return !this.isCapture && hasRun("CREATE TABLE .* STORED");
+    if (/tables are compared with their topics/.test(warning)) return this.hasLostCommits;
     const incomplete = /^Some events of \w+\.([a-z\d]+)\w* have a placeholder/.exec(warning)?.[1];
     if (incomplete && warning.includes("deferrable key"))
       return (
@@ -210,24 +206,19 @@ export class Scenario {
         hasRun(`ALTER TABLE ${incomplete}\\w* (DROP COLUMN|ALTER .* TYPE)`)
       );
     if (incomplete) return hasRun(`UPDATE ${incomplete}`) && hasRun(".*generate_series");
+    // Such a table's stream does not name its key, and after a drop neither does the catalog.
+    const keyless = /^\w+\.([a-z\d]+) is not captured, because it has no key/.exec(warning)?.[1];
+    if (keyless) return hasRun(`DROP TABLE ${keyless}`) && hasRun("ALTER TABLE \\w+ REPLICA IDENTITY FULL");
     const migrated = /^(?:Changed rows|The key(?: or the query)?) of \w+\.([a-z\d]+)/.exec(warning)?.[1];
     if (migrated) return hasRun(`DROP TABLE ${migrated}(_p\\d+)?|ALTER TABLE ${migrated} RENAME`);
-    return [NAMED_TABLE, SURPLUS].some((pattern) => pattern.test(warning));
+    return false;
   }
 
-  /** A status that names a new column excuses only that column, and only while no row has it. */
-  private lackingColumns(table: Table): string[] {
-    const { records } = this.task;
-    const announced = this.task
-      .tables()
-      .flatMap(({ detail = "" }) => /new columns: (.*)\./.exec(detail)?.[1]!.split(", ") ?? []);
-    const rows = records.map((record) => (record.value as { after?: object } | null)?.after ?? {});
-    return this.workload.namesOf(table).filter((name) => announced.includes(name) && !rows.some((row) => name in row));
-  }
-
-  /** Through the root, a partition has a topic of its own only while it is detached. */
-  private recordsOf(name: string, all: readonly SourceRecord[]): SourceRecord[] {
-    return all.filter((record) => (this.isViaRoot ? record.topic.endsWith(`.${name}`) : tableOf(record) === name));
+  /** Unless the root is published, each partition has a topic, which keeps its rows when the partition is dropped. */
+  private recordsOf({ name, trait, secondKey }: Table, all: readonly SourceRecord[]): SourceRecord[] {
+    const hasOwnTopic = trait !== "partitioned" || this.isViaRoot;
+    const names = hasOwnTopic ? [name] : secondKey!.slice(1).map((value) => `${name}_p${value}`);
+    return all.filter(({ topic }) => names.includes(topic.split(".")[2]!));
   }
 
   private sourceOf(subject: Subject): SourceConnector {
@@ -254,6 +245,7 @@ export class Scenario {
       );
       await this.execute([`CREATE PUBLICATION dbz_publication FOR TABLE marks, ${parts.join()}`]);
     }
+    this.setUpLines = this.trace.length;
     if (options.focus?.isEarly) return this.crashBeforeFirstCommit();
     // The release has no barrier at the start of its snapshot.
     const stores = options.release !== undefined || this.dice.oneIn(2);
@@ -304,50 +296,64 @@ export class Scenario {
     await this.execute(workload.migration());
   }
 
+  /** The task may have read any part of the lost commits, and may have stored any part of that. */
+  private async loseCommits(): Promise<void> {
+    const { dice, workload, task, dialect } = this;
+    const write = async (rounds: number): Promise<void> => {
+      for (let round = 0; round < rounds; round++) await this.execute(workload.transaction());
+    };
+    const loss = dice.pick(LOSSES);
+    // An offset names the server's history from the first one on, and an earlier release's never does.
+    await this.catchUp();
+    const replaceServer = await dialect.prepareLoss(loss, () => write(dice.below(3)));
+    this.trace.push("-- the commits from here on are lost");
+    await write(1 + dice.below(3));
+    // A server that keeps its identity looks as if it had only restarted, unless an offset has the lost commits.
+    const needsOffset = loss === "restored disk" || (!dialect.isPostgres && loss !== "failover");
+    await (needsOffset && !task.isExactlyOnce ? this.catchUp() : this.read());
+    await this.crash();
+    this.trace.push(`-- ${loss}`);
+    await replaceServer();
+    this.hasLostCommits = true;
+    task.replays.push(task.records.length);
+    await write(dice.pick([0, 1, 10]));
+  }
+
   /** It shares the publication, and captures fewer tables. */
   private async startSecondConnector(): Promise<void> {
     this.trace.push("-- second connector");
     const other = new CaptureTask(
       this.task.source,
-      { ...this.config, "slot.name": `other${this.trace.length}`, "table.exclude.list": "public.t.*" },
+      { ...this.config, "slot.name": `other${this.trace.length}`, "table.exclude.list": "public.t.*,.*ghost.*" },
       false,
     );
     await other.step({ stores: false }).finally(() => other.crash());
   }
 
-  private async repair(tables: readonly Table[]): Promise<void> {
+  private async snapshot(table: Table): Promise<void> {
     const { task, dice } = this;
     const start = task.records.length;
-    this.trace.push(`-- incremental snapshot of ${tables.map(({ name }) => name).join()}`);
+    this.trace.push(`-- incremental snapshot of ${table.name}`);
     await task.signal({
       type: "execute-snapshot",
-      data: { "data-collections": tables.map(({ name }) => `${this.dialect.namespace}.${name}(_p.*)?`) },
+      data: { "data-collections": [`${this.dialect.namespace}.${table.name}(_p.*)?`] },
     });
     await this.mark();
-    while (!task.hasIncrementalWork) await task.step({ stores: true });
-    if (dice.oneIn(2)) await this.race(tables);
+    do await task.step({ stores: true });
+    while (!task.isBusy);
+    // The request is stored with the next offset.
+    await task.step({ stores: true });
+    if (dice.oneIn(2)) await this.race([table]);
     for (let rounds = 0; rounds < 3; rounds++) {
       await this.execute(this.workload.transaction());
       await this.read();
       if (dice.oneIn(8)) await this.crash();
     }
     await this.catchUp();
-    // The stream can show a migration after the snapshot has begun. A comparison then ends the incident.
-    for (let rounds = 0; rounds < 3 && task.incidents.size > 0; rounds++) {
-      await task.comparison?.();
-      await this.catchUp();
-    }
-    for (const { name } of tables)
-      assert.ok(
-        !task.incidents.has(`stale-rows:${this.dialect.namespace}.${name}`),
-        `the incident of ${name} outlasts its repair`,
-      );
-    for (const table of tables)
-      await this.compare(
-        { ...table, columns: table.columns.map((each) => ({ ...each, isAdded: false })) },
-        task.records.slice(start),
-      );
-    await this.verify(tables[0]!, task.records.slice(start));
+    assert.deepEqual([...task.incidents.values()], []);
+    const columns = table.columns.map((each) => ({ ...each, isAdded: false }));
+    await this.compare({ ...table, columns }, task.records.slice(start));
+    await this.verify(table, task.records.slice(start));
   }
 
   /** Counts `n` up while chunks are read. No record of a key may be older than the one before it. */
@@ -368,17 +374,20 @@ export class Scenario {
     }
   }
 
-  private async compare(
-    table: Table,
-    all: readonly SourceRecord[],
-    { lacking = [], keepsOldRows = false }: Partial<Excuses> = {},
-  ): Promise<void> {
+  private async compare(table: Table, all: readonly SourceRecord[]): Promise<void> {
     const { dialect } = this;
     const { name } = table;
-    const records = this.recordsOf(name, all);
+    const records = this.recordsOf(table, all);
+    // A sink adds a column with the first record that has it. Until then, the column must be null.
+    const isWritten = (column: string) =>
+      records.some(({ value }) => column in ((value as { after?: object } | null)?.after ?? {}));
+    const columns = table.columns.flatMap((each) => {
+      if (!each.isAdded) return each;
+      return isWritten(each.name) ? [] : { ...each, options: "NULL" };
+    });
     await dialect.query(
       "copy",
-      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns: table.columns.filter((each) => !each.isAdded && !lacking.includes(each.name)) }, { generates: dialect.isPostgres && !this.isCapture })}`,
+      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns }, { generates: dialect.isPostgres && !this.isCapture })}`,
     );
     const sink = await testSink(
       { ...this.options.subject.debeziumSink, validate: undefined },
@@ -395,7 +404,7 @@ export class Scenario {
     );
     const copied = await dialect.query("copy", `SELECT * FROM ${name} ORDER BY ${table.id}`);
     const expected = isPartial ? rows.map((row) => ({ ...row, secret: null })) : rows;
-    compareCopy(table, { rows: expected, copied, lacking, keepsOldRows });
+    compareCopy(table, { rows: expected, copied });
     assert.equal(compactedKeys(records), copied.length, `the compacted topic of ${name} has other keys than the table`);
     this.totals.rows += rows.length;
   }
@@ -415,8 +424,11 @@ export class Scenario {
   private async catchUp(): Promise<void> {
     const { task } = this;
     while (task.isInSnapshot) await task.step({ stores: true });
-    const id = await this.mark();
-    while (!task.hasMark(id) || task.hasIncrementalWork) await task.step({ stores: true });
+    for (let marks = 0; marks === 0 || task.isBusy; marks++) {
+      assert.ok(marks < SETTLING_MARKS_MAX, `the tables do not settle: ${JSON.stringify(task.tables())}`);
+      const id = await this.mark();
+      while (!task.hasMark(id)) await task.step({ stores: true });
+    }
   }
 
   private async mark(): Promise<number> {

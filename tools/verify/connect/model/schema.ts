@@ -63,12 +63,18 @@ export interface Session {
   close(): Promise<void>;
 }
 
+/** The ways in which a database loses its last commits. */
+export const LOSSES = ["failover", "point-in-time restore", "restored disk"] as const;
+export type Loss = (typeof LOSSES)[number];
+
 /** A running server with the databases `shop` and `copy`. */
 export interface Dialect {
   readonly isPostgres: boolean;
   readonly namespace: string;
   /** Its account has the least privileges that the manual names for a capture. */
   readonly sourceConfig: Config;
+  /** The keys with which earlier releases keep every value. */
+  readonly exactKeys: Config;
   /** The account for what needs more: a publication of all tables, or MySQL's global lock. */
   readonly administrator: Config;
   readonly sinkConfig: Config;
@@ -85,6 +91,11 @@ export interface Dialect {
   reset(): Promise<void>;
   /** Ends the connections of the connector. */
   disconnect(): Promise<void>;
+  /**
+   * Runs `kept`, and returns the function that replaces the server with one that lacks all later commits. That ends the sessions
+   * from `openSession`.
+   */
+  prepareLoss(loss: Loss, kept: () => Promise<void>): Promise<() => Promise<void>>;
   stop(): Promise<void>;
 }
 

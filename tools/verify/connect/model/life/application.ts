@@ -11,6 +11,8 @@ export interface Surroundings {
   readonly stage: Cluster & { readonly api: ConnectApi; readonly dialect: Dialect };
   /** The name of the capture. */
   readonly name: string;
+  /** In PostgreSQL, a superuser's publication then has all tables. */
+  readonly hasFewestKeys: boolean;
   readonly dice: Dice;
   readonly workload: Workload;
   /** Runs the statements in the application's main session, or in the given one. */
@@ -34,14 +36,14 @@ export class Application {
       "long migration": () => this.longMigration(),
       "long transaction": () => this.longTransaction(),
       "report and migration during the first snapshot": () => this.busyFirstSnapshot(),
-      "table with only a unique index": () => this.uniqueIndex(),
     };
-    if (!this.isPostgres) return common;
+    const unique = { "table with only a unique index": () => this.uniqueIndex() };
+    if (!this.isPostgres) return { ...common, ...unique };
     return {
       ...common,
       "concurrent index on a new table": () => this.concurrentIndex(),
       "table of another owner": () => this.foreignTable(),
-      "restored dump": () => this.restoredDump(),
+      ...(!this.life.hasFewestKeys && { ...unique, "restored dump": () => this.restoredDump() }),
     };
   }
 

@@ -5,17 +5,24 @@ import { type SinkRecord, type Struct, testSink } from "@moldau/connect";
 import { eventually, until } from "@moldau/e2e-support";
 import type { CommitMark } from "@moldau/extensions";
 import type { ConnectApi } from "../../../../support/connect/connect-api";
+import { hasPgbouncer } from "../../../../support/connect/pgbouncer";
 import { compareCopy } from "../compare";
 import type { Subject } from "../load-subject";
-import { type Config, createTable, type Dialect, Dice, type Session, type Table } from "../schema";
+import { type Config, createTable, type Dialect, Dice, type Loss, LOSSES, type Session, type Table } from "../schema";
 import { Workload } from "../workload";
 import { Application } from "./application";
 import { afterCompaction, type Cluster, decode, readMarks, readTopic, rowsOf } from "./new-reader";
+import { copyThroughPool } from "./pooled-copy";
+import type { ServiceAddress } from "./service-address";
 
 export interface Stage extends Cluster {
   readonly api: ConnectApi;
   readonly dialect: Dialect;
   readonly subject: Subject;
+  /** Where the connectors reach the database. */
+  readonly address: ServiceAddress;
+  /** Runs a command against the worker. */
+  moldau(this: void, ...words: string[]): Promise<void>;
   /** Kills the process of the cluster and its worker, and starts it again. */
   crash(): Promise<void>;
   /**
@@ -37,6 +44,7 @@ export class Life {
   private readonly name: string;
   private readonly format: "Avro" | "Json";
   private readonly config: Config;
+  private readonly hasFewestKeys: boolean;
   private session: Session | undefined;
   private transfers = 0;
   /** The marks before it have been checked. */
@@ -50,23 +58,31 @@ export class Life {
     this.dice = new Dice(seed);
     this.name = `${dialect.isPostgres ? "pg" : "my"}-${seed}`;
     this.format = seed % 4 === 3 ? "Json" : "Avro";
-    // Without its generated column, such a table has no key.
-    const traits = dialect.traits.filter((trait) => trait !== "generated key");
-    this.workload = new Workload({ ...dialect, traits, publishesAllTables: false }, this.dice);
+    this.hasFewestKeys = seed % 2 === 0;
+    // Without its generated column, such a table has no key. By default, each partition has a topic of its own.
+    const unfit = ["generated key", ...(this.hasFewestKeys ? ["partitioned"] : [])];
+    const traits = dialect.traits.filter((trait) => !unfit.includes(trait));
+    this.workload = new Workload({ ...dialect, traits, publishesAllTables: this.hasFewestKeys }, this.dice);
     const postgres = {
       "publication.autocreate.mode": "filtered",
       "publish.via.partition.root": true,
       "status.update.interval.ms": 300,
       "use.unique.index": true,
     };
-    const mysql = { "include.schema.changes": false, "snapshot.initial.incremental": seed % 2 === 1 };
+    const mysql = { "include.schema.changes": false, "snapshot.initial.incremental": true };
+    const chosen = {
+      ...dialect.exactKeys,
+      ...(dialect.isPostgres ? postgres : mysql),
+      "table.exclude.list": ".*ghost.*",
+      "incremental.snapshot.chunk.size": 4,
+    };
     this.config = {
       ...dialect.sourceConfig,
-      ...(dialect.isPostgres ? postgres : mysql),
+      "database.port": stage.address.port,
       "connector.class": dialect.isPostgres ? "PostgresConnector" : "MySqlConnector",
       "topic.prefix": this.name,
-      "table.exclude.list": ".*ghost.*",
-      ...(seed % 2 === 1 && { "incremental.snapshot.chunk.size": 4 }),
+      // A publication of all tables needs a superuser.
+      ...(this.hasFewestKeys ? dialect.isPostgres && dialect.administrator : chosen),
     };
   }
 
@@ -116,6 +132,8 @@ export class Life {
     },
     "lost log": () => this.whileStopped(() => this.loseLog()),
     "reset offsets": () => this.whileStopped(() => this.stage.api.call("DELETE", `/connectors/${this.name}/offsets`)),
+    ...Object.fromEntries(LOSSES.map((loss) => [`database's ${loss}`, () => this.loseCommits(loss)])),
+    "copy through a pool": () => this.copyThroughPool(),
     pause: () => this.pause(),
     retention: () => this.expire(),
     compaction: () => this.compact(),
@@ -131,7 +149,7 @@ export class Life {
     const { stage, name, dice, workload } = this;
     const rowsInTopic = async (table: string) => rowsOf(await this.eventsOf(table)).length;
     return new Application({
-      ...{ stage, name, dice, workload, rowsInTopic },
+      ...{ stage, name, dice, workload, rowsInTopic, hasFewestKeys: this.hasFewestKeys },
       execute: (statements, session) => this.execute(statements, session),
       create: () => this.create(),
       remove: () => this.remove({ keepsTopics: false }),
@@ -261,6 +279,38 @@ export class Life {
     }
   }
 
+  /** The capture has read commits that the database then loses. Applications write more than that before the capture returns. */
+  private async loseCommits(loss: Loss, lost: readonly string[] = []): Promise<void> {
+    const { stage, workload, dice } = this;
+    const replaceServer = await stage.dialect.prepareLoss(loss, () => this.write());
+    const kept = { tables: structuredClone(workload.tables), transfers: this.transfers };
+    this.trace.push("-- the commits from here on are lost");
+    await this.execute([...lost, ...(dice.oneIn(2) ? workload.migration() : [])]);
+    await this.write();
+    await this.check();
+    await this.checkMarks();
+    const lostTransfers = this.transfers;
+    await stage.address.whileInterrupted(async () => {
+      await this.session!.close();
+      await replaceServer();
+      this.trace.push("-- the server is replaced");
+      this.session = await stage.dialect.openSession();
+      workload.tables.splice(0, Infinity, ...kept.tables);
+      this.transfers = kept.transfers;
+      while (this.transfers <= 2 * lostTransfers - kept.transfers) await this.write();
+    });
+  }
+
+  private async copyThroughPool(): Promise<void> {
+    const { dialect, address, moldau } = this.stage;
+    assert.ok(hasPgbouncer(), "PgBouncer is not on PATH. Run: source .ci/install");
+    await copyThroughPool({
+      ...{ dialect, moldau, name: `pooled${this.trace.length}`, port: address.port },
+      execute: (statements) => this.execute(statements),
+      loseCommits: (lost) => this.loseCommits(this.dice.pick(LOSSES), lost),
+    });
+  }
+
   private async loseLog(): Promise<void> {
     const { dialect } = this.stage;
     await dialect.disconnect();
@@ -270,7 +320,9 @@ export class Life {
         "SELECT pg_replication_slot_advance('debezium', pg_current_wal_flush_lsn())",
         "DROP PUBLICATION dbz_publication",
       ];
-      return this.execute([this.dice.pick(losses)]);
+      const loss = this.dice.pick(losses);
+      this.trace.push(loss);
+      return void (await dialect.administer(loss));
     }
     await this.execute(["FLUSH BINARY LOGS"]);
     const logs = () => dialect.query("shop", "SHOW BINARY LOGS");
@@ -440,7 +492,7 @@ export class Life {
     await sink.put(events).finally(() => sink.close());
     const select = `SELECT ${fields.join()} FROM ${name} ORDER BY ${id}`;
     const [rows, copied] = [await dialect.query("shop", select), await dialect.query("copy", select)];
-    compareCopy(table, { rows, copied, lacking: [], keepsOldRows: false });
+    compareCopy(table, { rows, copied });
     return rows.length;
   }
 

@@ -1,6 +1,7 @@
 // Starts the cluster on which the seeds of `life.ts` run.
 import type { Options } from "../scenario";
 import { Life, type Stage } from "./life";
+import { openServiceAddress } from "./service-address";
 import { type Site, startSite } from "./site";
 
 const MIRROR = "primary";
@@ -13,16 +14,20 @@ export async function runLives(
     isExactlyOnce,
     traces,
     only,
-  }: { only: string; seeds: readonly number[]; isExactlyOnce: boolean; traces: boolean },
+    checkout,
+  }: { checkout: string | undefined; only: string; seeds: readonly number[]; isExactlyOnce: boolean; traces: boolean },
 ): Promise<boolean> {
-  let site = await startSite({ isExactlyOnce });
+  const address = await openServiceAddress(Number(dialect.sourceConfig["database.port"]));
+  let site = await startSite({ isExactlyOnce, checkout });
   const stage: Stage = {
     ...site.clients,
     dialect,
     subject,
+    address,
+    moldau: (...words) => site.moldau(...words, "--url", site.url),
     crash: () => site.crash(),
     async failOver(steps) {
-      const [primary, standby] = [site, await startSite({ isExactlyOnce })];
+      const [primary, standby] = [site, await startSite({ isExactlyOnce, checkout })];
       try {
         await followUntilCutOff(standby, primary, steps);
       } catch (error) {
@@ -59,6 +64,7 @@ export async function runLives(
       for (const key of ["checks", "rows", "marks"] as const) sums[key] += life.totals[key];
     }
   } finally {
+    address.close();
     await site.kill();
   }
   console.log(

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { createAdmin } from "@moldau/client";
 import { freePorts, launcher, Program, startLocalCluster, until } from "../../../../support/cluster";
 import { ConnectApi } from "../../../../support/connect/connect-api";
@@ -14,14 +14,22 @@ const CONFIG = {
 
 export type Site = Awaited<ReturnType<typeof startSite>>;
 
-export async function startSite({ isExactlyOnce }: { isExactlyOnce: boolean }) {
+export async function startSite({
+  isExactlyOnce,
+  checkout,
+}: {
+  isExactlyOnce: boolean;
+  checkout?: string | undefined;
+}) {
+  const command = checkout ? resolve(checkout, "apps/cli/bin/moldau.cjs") : launcher;
+  const launch = (words: readonly string[]) => Program.node([command, ...words]);
   const [port, connectPort, registryPort] = (await freePorts(3)) as [number, number, number];
   const data = mkdtempSync(join(tmpdir(), "moldau-life-"));
   const args = ["--connect-port", `${connectPort}`, "--registry-port", `${registryPort}`, "--no-sql", "--no-rest"];
   const workerKeys = join(data, "worker.properties");
   writeFileSync(workerKeys, isExactlyOnce ? "" : "exactly.once.source.support=disabled");
   args.push("--connect-config", workerKeys);
-  const start = () => startLocalCluster({ args, port, data: join(data, "cluster"), config: CONFIG });
+  const start = () => startLocalCluster({ args, port, data: join(data, "cluster"), config: CONFIG, launch });
   let cluster = await start();
   const { bootstrap } = cluster;
   const [api, admin] = [new ConnectApi(`http://127.0.0.1:${connectPort}`), createAdmin({ bootstrap })];
@@ -30,7 +38,7 @@ export async function startSite({ isExactlyOnce }: { isExactlyOnce: boolean }) {
     url: `http://127.0.0.1:${connectPort}`,
     output: () => cluster.program.output,
     async moldau(...words: string[]): Promise<void> {
-      const program = Program.node([launcher, "--bootstrap", bootstrap.join(), ...words]);
+      const program = launch(["--bootstrap", bootstrap.join(), ...words]);
       assert.equal(await program.ended, 0, program.output);
     },
     async crash(): Promise<void> {
