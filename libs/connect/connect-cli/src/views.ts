@@ -12,6 +12,7 @@ export interface TableStatus {
   readonly state: string;
   readonly rows?: number;
   readonly detail?: string;
+  readonly parents?: readonly string[];
 }
 
 export interface Status {

@@ -110,13 +110,15 @@ export class ChangeCapture {
     if ([COPIES_TABLE, REMOVED_ROWS_TABLE, VIEW_OFFSETS_TABLE].includes(table.name)) return false;
     if (table.name.startsWith(REBUILD_PREFIX)) return false;
     const { includes, options } = this;
-    // An include list is tested against the table alone. An exclude list also excludes the partitions of a table that it
-    // names.
+    // An exclude list also excludes the partitions of a table that it names. An include list does not include them, unless they
+    // stand in for the table.
     const family = [table, ...(table.ancestors ?? [])];
-    const testedTables = (subject: string) => (this.hasIncludeList(subject) ? [table] : family);
+    const includable = [table, ...(table.ancestors ?? []).filter(({ isSplit }) => isSplit)];
+    const passes = (subject: string, test: (each: TableId) => boolean): boolean =>
+      this.hasIncludeList(subject) ? includable.some(test) : family.every(test);
     return (
-      testedTables(options.namespaceKind).every(({ namespace }) => includes.namespace(namespace)) &&
-      testedTables("table").every((each) => includes.table(qualifiedName(each)))
+      passes(options.namespaceKind, ({ namespace }) => includes.namespace(namespace)) &&
+      passes("table", (each) => includes.table(qualifiedName(each)))
     );
   }
 

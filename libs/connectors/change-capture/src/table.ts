@@ -5,9 +5,14 @@ export interface TableId {
   readonly namespace: string;
   readonly name: string;
   /** The partitioned tables above a partition. Their exclusions and masks also apply to the partition. */
-  readonly ancestors?: readonly TableId[] | undefined;
+  readonly ancestors?: readonly Ancestor[] | undefined;
   /** The qualified names of the tables that inherit from this one. Its queries include their rows, but its events do not. */
   readonly heirs?: readonly string[] | undefined;
+}
+
+interface Ancestor extends TableId {
+  /** It has no topic of its own, so including it includes its partitions. */
+  readonly isSplit?: boolean;
 }
 
 export interface Column {

@@ -7,6 +7,7 @@ import { cascadeTests } from "./cascades";
 import { copyTests } from "./copies";
 import { costTests } from "./costs";
 import { failoverTests } from "./failovers";
+import { partitionTests } from "./partitions";
 import { repairTests } from "./repairs";
 import { settingTests } from "./settings";
 import { Site } from "./site";
@@ -23,6 +24,7 @@ describeUnless(!(findPostgres() && findMysql("mariadb")) && "PostgreSQL or Maria
   describe("settings", () => settingTests(site));
   describe("types", () => typeTests(site));
   describe("cascades", () => cascadeTests(site));
+  describe("partitions", () => partitionTests(site));
   describe("repairs", () => repairTests(site));
   describe("costs", () => costTests(site));
   describe("captures", () => captureTests(site));

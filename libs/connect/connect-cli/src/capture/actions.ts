@@ -27,7 +27,7 @@ import {
   tablesText,
 } from "../views";
 import { ResponseError, type WorkerApi } from "../worker-api";
-import { note, untilRead } from "./waiting";
+import { missingTables, note, untilRead } from "./waiting";
 
 type Config = Readonly<Record<string, string>>;
 type Capture = Status & { readonly topic_prefix: string };
@@ -117,9 +117,7 @@ async function report(call: CaptureCall, name: string, done: string): Promise<vo
   const { session, options } = call;
   if (!options.wait) return session.print({ data: { name }, text: () => done });
   const { tables } = await untilRead(call, name);
-  const missing = (options.table ?? []).filter(
-    (wanted) => !tables.some((each) => `.${each.name}`.toLowerCase().endsWith(`.${wanted.toLowerCase()}`)),
-  );
+  const missing = missingTables(options.table ?? [], tables);
   for (const table of missing) await note(session, `warning: the database has no table ${table}`);
   if (missing.length > 0 || tables.some(({ state }) => state === "STALE")) session.exitCode = 1;
   await session.print({ data: { name, tables }, text: async () => `${await tablesText(tables)}\n\n${done}` });

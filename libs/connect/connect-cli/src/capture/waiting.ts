@@ -52,3 +52,9 @@ export async function untilRead(
     progress.clear();
   }
 }
+
+/** Returns the names that match no table. A user may name a table without its schema. */
+export function missingTables(wanted: readonly string[], tables: NonNullable<Status["tables"]>): string[] {
+  const names = tables.flatMap(({ name, parents = [] }) => [name, ...parents]).map((name) => `.${name}`.toLowerCase());
+  return wanted.filter((each) => !names.some((name) => name.endsWith(`.${each.toLowerCase()}`)));
+}

@@ -4,7 +4,7 @@
 import { join } from "node:path";
 import { parseConfigs, parseDatabaseUrl, plural, type Session, table, usageError } from "@moldau/admin-kit";
 import type { CaptureFormat } from "@moldau/extensions";
-import { note, untilRead } from "../capture/waiting";
+import { missingTables, note, untilRead } from "../capture/waiting";
 import { printable } from "../views";
 import { WorkerApi } from "../worker-api";
 import { ensureConnectors, printedConfigs } from "./connectors";
@@ -60,10 +60,7 @@ export async function copy(
   const { tables: statuses, table_count: count } = await untilRead({ session, api }, source.name, [sink.name]);
   if (count > statuses.length) await note(session, `warning: only ${statuses.length} of ${count} tables are verified`);
   const tables = await verifyAll({ session, api, source, sink, repairs }, statuses);
-  // A user may name a table without its schema.
-  const isCopied = (wantedName: string) =>
-    tables.some(({ name }) => `.${name}`.toLowerCase().endsWith(`.${wantedName.toLowerCase()}`));
-  for (const name of wanted.filter((each) => !isCopied(each)))
+  for (const name of missingTables(wanted, statuses))
     tables.push({ name, problem: "not copied: The source has no such table." });
   const equal = tables.filter(({ problem }) => problem === undefined).length;
   if (equal < tables.length) session.exitCode = 1;

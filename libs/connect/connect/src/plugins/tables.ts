@@ -9,6 +9,8 @@ export interface TableStatus {
   /** The rows that the running snapshot has read. */
   readonly rows?: number | undefined;
   readonly detail?: string | undefined;
+  /** The partitioned tables that are captured through this partition, because they have no key. */
+  readonly parents?: readonly string[] | undefined;
   /** Set by a capture. It rises whenever the table's definition may have changed. */
   readonly revision?: number | undefined;
 }

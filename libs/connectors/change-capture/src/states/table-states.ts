@@ -33,6 +33,7 @@ export class TableStates {
   /** Present unless the connector's keys rule out repairs. Without it, differences are only reported. */
   readonly repairs: Repairs | undefined;
   private tables = new Map<string, TableId>();
+  private readonly parents = new Map<string, Pick<TableStatus, "parents">>();
   private readonly entries: TableEntries;
   /** The number of rows read so far, by unfinished table: `unread` for the initial snapshot, `requested` for incremental ones. */
   private unread = new Map<string, number>();
@@ -90,6 +91,11 @@ export class TableStates {
       tables.map(({ namespace, name }) => [qualifiedName({ namespace, name }), { namespace, name }]),
     );
     this.heirs = new Map(tables.flatMap((table) => (table.heirs?.length ? [[qualifiedName(table), table.heirs]] : [])));
+    this.parents.clear();
+    for (const table of tables) {
+      const parents = table.ancestors?.filter(({ isSplit }) => isSplit).map(qualifiedName);
+      if (parents?.length) this.parents.set(qualifiedName(table), { parents });
+    }
     this.topics = undefined;
     for (const name of this.revisions.keys()) if (!this.tables.has(name)) this.revisions.delete(name);
     for (const name of this.entries.all.keys()) if (!this.tables.has(name)) this.noteAbsent(name);
@@ -103,7 +109,9 @@ export class TableStates {
     this.presumedToHaveEvents = new Set([...this.unread.keys()].filter((name) => this.hasEvents(name) === false));
     for (const name of this.presumedToHaveEvents) this.context.state?.set(`has-events:${name}`, "true");
     this.context.reportTables?.(() =>
-      [...this.tables.keys()].sort().map((name) => ({ ...this.statusOf(name), ...this.revisionOf(name) })),
+      [...this.tables.keys()]
+        .sort()
+        .map((name) => ({ ...this.statusOf(name), ...this.revisionOf(name), ...this.parents.get(name) })),
     );
   }
 

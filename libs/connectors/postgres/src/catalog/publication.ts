@@ -5,7 +5,7 @@ import type { PostgresConfig } from "../config";
 import type { Connection } from "../connection/connection";
 import { identifier, tableIdentifier } from "../connection/sql";
 import type { TableScope } from "../events/task-scope";
-import { FIRST_USER_OID, type ListedTable } from "./tables";
+import { FIRST_USER_OID, type ListedTable, splitsKeylessTables } from "./tables";
 
 export interface Publication {
   readonly hasAllTables: boolean;
@@ -97,7 +97,13 @@ export function reportedTables(
   if (!(publication?.isViaRoot ?? config["publish.via.partition.root"]))
     return tables.filter((table) => !table.isPartitioned);
   const published = new Set(publication?.tableOids);
-  return tables.filter((table) => !table.isPartition || published.has(table.oid));
+  const aboveKeys = new Set(tables.flatMap((table) => (table.hasReplicaIdentity ? table.ancestorOids : [])));
+  const isSplit = ({ oid, hasReplicaIdentity }: ListedTable) =>
+    aboveKeys.has(oid) && !hasReplicaIdentity && !published.has(oid);
+  const split = new Set(splitsKeylessTables(config) ? tables.filter(isSplit).map(({ oid }) => oid) : []);
+  return tables.filter(
+    ({ oid, ancestorOids }) => published.has(oid) || (!split.has(oid) && ancestorOids.every((each) => split.has(each))),
+  );
 }
 
 export function capturedTables(

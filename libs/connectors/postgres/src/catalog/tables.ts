@@ -68,23 +68,39 @@ export interface TableDefinition {
 /** Lower OIDs belong to the objects that come with the server. */
 export const FIRST_USER_OID = 16_384;
 
-const AS_TABLE_IDS = `SELECT coalesce(json_agg(json_build_object('namespace', s.nspname, 'name', a.relname)), '[]') AS ancestors
-  FROM pg_class a JOIN pg_namespace s ON s.oid = a.relnamespace`;
+/**
+ * Whether a partitioned table without a key is captured through its partitions, although the publication reports other tables
+ * by their roots. The key of a partition is unique only within it, so the partitions cannot share a topic.
+ */
+export function splitsKeylessTables(config: PostgresConfig): boolean {
+  const choosesTables = config["publication.autocreate.mode"] === "filtered";
+  return choosesTables && config["publish.via.partition.root"] && config["skip.tables.without.key"];
+}
+
+const hasIdentity = (table: string): string => `(${table}.relreplident = 'f' OR EXISTS (
+  SELECT FROM pg_index WHERE indrelid = ${table}.oid AND indimmediate AND (indisreplident OR indisprimary AND ${table}.relreplident = 'd')
+))`;
+
+/** SQL for the tables `a`. `maySplit` is a condition. */
+const selectAncestors = (maySplit: string): string => `SELECT json_strip_nulls(coalesce(json_agg(json_build_object(
+    'namespace', s.nspname, 'name', a.relname, 'isSplit', CASE WHEN ${maySplit} AND NOT ${hasIdentity("a")} THEN true END
+  )), '[]')) AS ancestors FROM pg_class a JOIN pg_namespace s ON s.oid = a.relnamespace`;
 
 /**
  * The partitioned tables that a table is or was a partition of. A partition in a backlog may since have been detached or dropped,
  * so the task remembers them. A table that it never saw in the catalog counts as a partition of all with the same columns.
  */
 export async function ancestorsOf(
-  { context }: TableScope,
+  { context, config }: TableScope,
   connection: Connection,
   { oid, columns }: { readonly oid: number; readonly columns: readonly { readonly name: string }[] },
 ): Promise<TableId[]> {
   const [found] = await connection.query<{ ancestors: TableId[] }>(
-    `${AS_TABLE_IDS} WHERE a.relkind = 'p' AND a.oid <> $1 AND CASE WHEN EXISTS (SELECT FROM pg_class WHERE oid = $1)
+    `${selectAncestors("$3 AND EXISTS (SELECT FROM pg_class WHERE oid = $1)")}
+     WHERE a.relkind = 'p' AND a.oid <> $1 AND CASE WHEN EXISTS (SELECT FROM pg_class WHERE oid = $1)
        THEN a.oid IN (SELECT relid FROM pg_partition_ancestors($1::oid))
        ELSE ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = a.oid AND attnum > 0) @> $2 END`,
-    [oid, columns.map(({ name }) => name)],
+    [oid, columns.map(({ name }) => name), splitsKeylessTables(config)],
   );
   return [...found!.ancestors, ...(JSON.parse(context.state?.get(`ancestors:${oid}`) ?? "[]") as TableId[])];
 }
@@ -106,9 +122,7 @@ export async function listTables(connection: Connection, config: PostgresConfig)
       relispartition AS "isPartition", relpersistence = 'p' AS "isLogged", pg_has_role(relowner, 'USAGE') AS "isOwned",
       has_schema_privilege(n.oid, 'USAGE') AND has_any_column_privilege(c.oid, 'SELECT')
         AND NOT row_security_active(c.oid) AS "isReadable",
-      relreplident = 'f' OR EXISTS (
-        SELECT FROM pg_index WHERE indrelid = c.oid AND indimmediate AND (indisreplident OR indisprimary AND relreplident = 'd')
-      ) AS "hasReplicaIdentity",
+      ${hasIdentity("c")} AS "hasReplicaIdentity",
       EXISTS (
         SELECT FROM pg_index WHERE indrelid = c.oid AND (indisprimary OR indisreplident) AND NOT EXISTS (
           SELECT FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (indkey) AND attgenerated <> ''
@@ -120,7 +134,7 @@ export async function listTables(connection: Connection, config: PostgresConfig)
       ) AS "hasOtherIdentity",
       ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = c.oid AND attgenerated <> '') AS "generatedColumns",
       CASE WHEN relispartition THEN (
-        ${AS_TABLE_IDS} WHERE a.oid <> c.oid AND a.oid IN (SELECT relid FROM pg_partition_ancestors(c.oid))
+        ${selectAncestors("$2")} WHERE a.oid <> c.oid AND a.oid IN (SELECT relid FROM pg_partition_ancestors(c.oid))
       ) END AS ancestors,
       ARRAY(
         SELECT hn.nspname || '.' || h.relname FROM pg_inherits JOIN pg_class h ON h.oid = inhrelid
@@ -131,7 +145,7 @@ export async function listTables(connection: Connection, config: PostgresConfig)
     WHERE relkind IN ('r', 'p') AND nspname !~ '^pg_' AND nspname <> 'information_schema' AND relname <> 'spatial_ref_sys'
       AND NOT ${isViewTableSql("c.oid")}
     ORDER BY c.oid`,
-    [config["publication.name"]],
+    [config["publication.name"], splitsKeylessTables(config)],
   );
   const rejections = new Map<number, Rejection>();
   for (const { oid, ancestorOids, cause, namespace, name } of rows)

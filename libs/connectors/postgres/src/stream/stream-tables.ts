@@ -10,7 +10,7 @@
 import { addTo } from "@moldau/base";
 import { describeGenerations } from "../catalog/generations";
 import { columnsAlteredSince } from "../catalog/storage";
-import { ancestorsOf, describeTable, isCopyOfView, type TableDefinition } from "../catalog/tables";
+import { ancestorsOf, describeTable, isCopyOfView, splitsKeylessTables, type TableDefinition } from "../catalog/tables";
 import { describeTypes } from "../catalog/types";
 import type { Connection } from "../connection/connection";
 import type { CapturedTable } from "../events/captured-table";
@@ -183,9 +183,10 @@ export class StreamTables {
   private async describe(relation: Relation): Promise<CapturedTable | null> {
     const { scope, side } = this;
     let table: CapturedTable | null = null;
-    // The first test avoids a query for a table that the filters exclude by its own name. The second also excludes the
-    // partitions of an excluded table.
-    const withParents = scope.capture.captures(relation) && (await this.withAncestors(relation));
+    // The first test avoids a query for a table that the filters exclude by its own name. The second also applies
+    // the filters to the tables above a partition.
+    const mayBeCaptured = splitsKeylessTables(scope.config) || scope.capture.captures(relation);
+    const withParents = mayBeCaptured && (await this.withAncestors(relation));
     if (withParents && scope.capture.captures(withParents)) {
       const connection = await side.open();
       if (await isCopyOfView(connection, relation.oid)) {
