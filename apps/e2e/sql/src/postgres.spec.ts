@@ -275,6 +275,20 @@ describe("definitions of views", () => {
     await client.query("ROLLBACK");
   });
 
+  it("replace a view in the swap of dbt, and drop its readers only if its columns change", async () => {
+    const swap = (query: string) =>
+      client.query(`BEGIN; CREATE VIEW marts.a__dbt_tmp AS (${query}); ALTER TABLE marts.a RENAME TO a__dbt_backup;
+        ALTER TABLE marts.a__dbt_tmp RENAME TO a; COMMIT; DROP VIEW IF EXISTS marts.a__dbt_backup CASCADE`);
+    await swap("SELECT id, name FROM customers");
+    await client.query("CREATE VIEW marts.b AS SELECT name FROM marts.a");
+    await swap("SELECT id, name FROM customers WHERE id = 2");
+    await eventually(async () => expect(await rows("SELECT * FROM marts.b")).toEqual([["Bob"]]));
+    await swap("SELECT id, length(name) AS size FROM customers WHERE id = 2");
+    expect(await views()).toEqual(["a", "customers", "names"]);
+    await eventually(async () => expect(await rows("SELECT * FROM marts.a")).toEqual([[2, 3]]));
+    await client.query("DROP VIEW marts.a");
+  });
+
   it("keep the readers of a renamed view, and drop them with CASCADE", async () => {
     await client.query("ALTER VIEW marts.customers RENAME TO people");
     expect(await views()).toEqual(["names", "people"]);
