@@ -1,8 +1,8 @@
 import type { FinishedSpan, SlowRequest } from "./telemetry";
 
-/** On the first span of a kept trace: the number of requests that it stands for. */
+/** The attribute of a kept request's span that has the number of requests for which it stands. */
 const SIMILAR = "moldau.similar_requests";
-/** In an overload every request is slow. The first request with a cause is recorded regardless. */
+/** The limit for an overload, in which every request is slow. The first request with a cause is recorded regardless. */
 const RECORDED_PER_SECOND = 20;
 /** A kept trace stands for the similar requests of this time. */
 const PERIOD_MS = 10_000;

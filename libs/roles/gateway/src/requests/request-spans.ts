@@ -31,7 +31,7 @@ interface Work extends Pick<Hop, "kind" | "role" | "nodeId" | "phases"> {
 
 /** Writes the spans of a request that has ended, those of the other roles included. */
 export class RequestSpans {
-  /** In the order of their starts. A read that has lost the race for the first records never ends here, and is left out. */
+  /** The hops in the order of their starts, without those that the response has not waited for. */
   readonly #hops: Hop[] = [];
 
   constructor(
