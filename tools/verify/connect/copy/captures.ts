@@ -122,11 +122,12 @@ export function captureTests(site: Site): void {
       await admin.alterConfigs({ type: "topic", name }, { ...eager, "delete.retention.ms": "0" });
       await until("the capture keeps its tombstones again", async () => (await retentionMs()) > 0, WAIT);
       await from.query(`DELETE FROM "a-b" WHERE "é 1" = 2`);
-      const offsets = async () =>
-        (await readTopic({ bootstrap: site.cluster.bootstrap, admin }, name)).map(({ offset }) => offset);
+      const records = () => readTopic({ bootstrap: site.cluster.bootstrap, admin }, name);
+      const offsets = async () => (await records()).map(({ offset }) => offset);
+      const tombstone = await until("the tombstone", async () => (await records()).find(({ value }) => !value), WAIT);
       // The first round removes the delete event, and the second would remove an expired tombstone.
       for (let round = 0; round < 2; round++) {
-        const last = round === 0 ? 3 : (await offsets()).at(-1)!;
+        const last = round === 0 ? tombstone.offset - 1 : (await offsets()).at(-1)!;
         const isCompacted = async () => {
           await from.query(`UPDATE "a-b" SET "é 1" = 3 WHERE "é 1" = 3`);
           const left = await offsets();
