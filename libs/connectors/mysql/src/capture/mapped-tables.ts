@@ -101,7 +101,8 @@ export class MappedTables {
     const { states } = selection.capture;
     if (settings.logsCascades) return undefined;
     const isChosen = context.properties["provide.cascade.metadata"] !== undefined;
-    if (states.repairs && (context.config.capture || context.config["provide.cascade.metadata"] || !isChosen)) {
+    const isDeclined = isChosen && !context.config["provide.cascade.metadata"] && !context.config.capture;
+    if (states.repairs && !isDeclined) {
       if (!this.dependents.has(namespace)) this.dependents.set(namespace, await catalog.dependents(namespace));
       if (!this.foreignKeys.has(namespace)) this.foreignKeys.set(namespace, await catalog.foreignKeys(namespace));
       const keys = { dependents: this.dependents.get(namespace)!, foreignKeys: this.foreignKeys.get(namespace)! };
