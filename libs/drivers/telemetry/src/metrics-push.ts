@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import { timerMs } from "@moldau/base";
 import { within } from "@moldau/timers";
 import type * as Transformer from "@opentelemetry/otlp-transformer";
 import type { Logger } from "pino";
@@ -77,7 +78,7 @@ export function startMetricsPush(options: MetricsPushOptions): MetricsPush {
       .catch((err: unknown) => log.error({ err }, "failed to read the metrics for a push"))
       .finally(() => (running = undefined)));
   const intervalMs = variables.integer("OTEL_METRIC_EXPORT_INTERVAL", 1) ?? INTERVAL_MS;
-  const timer = setInterval(() => void pushOnce(), intervalMs).unref();
+  const timer = setInterval(() => void pushOnce(), timerMs(intervalMs)).unref();
   return {
     add: (source) => void sources.push(source),
     async shutdown() {

@@ -41,7 +41,7 @@ export interface RunningService {
 
 export interface OpenService {
   readonly handle: Handler;
-  /** For a process that pushes its metrics. */
+  /** The text of `GET /metrics`, for a process that pushes its metrics. */
   readonly renderMetrics?: () => Promise<string>;
   /** Takes a paused connection of the service's second protocol. Rejects with the reason if it cannot. */
   accept?(socket: Socket): Promise<void>;

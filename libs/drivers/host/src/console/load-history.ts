@@ -67,7 +67,8 @@ export class LoadHistory {
     this.savedBytes.update(metrics.read("moldau_gateway_cache_saved_bytes_total"), seconds);
     this.requests.update(metrics.read(REQUEST_TIMES), seconds);
     this.results.update(metrics.read("kafka_network_requestmetrics_errors_total"), seconds);
-    if (this.failedShares.push(this.failedShare()) > RECENT_STEPS) this.failedShares.shift();
+    this.failedShares.push(this.failedShare());
+    if (this.failedShares.length > RECENT_STEPS) this.failedShares.shift();
     this.storeRequests.update(metrics.read(STORE_REQUESTS), seconds);
     this.uncleanElections.update(metrics.read("kafka_controller_controllerstats_uncleanleaderelections_total"), nowMs);
     this.lostJobs.update(metrics.read("moldau_share_group_expired_records_total"), nowMs);

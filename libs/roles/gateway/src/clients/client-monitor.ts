@@ -1,4 +1,4 @@
-import type { Clock } from "@moldau/base";
+import { type Clock, timerMs } from "@moldau/base";
 import type { ClientDescription, ClientRates } from "@moldau/extensions";
 import { type GatewayClients, mapInTurns, type RoleContext } from "@moldau/host";
 import type { GaugeReading } from "@moldau/telemetry";
@@ -65,7 +65,8 @@ export class ClientMonitor {
     const forget = () => (this.#gathered = undefined);
     this.#gathered = gatherClients(activity, clock);
     this.#gathered.then(
-      ({ clients }) => setTimeout(forget, Math.round(REUSE.baseMs + REUSE.perClientMs * clients.length)).unref(),
+      ({ clients }) =>
+        setTimeout(forget, timerMs(Math.round(REUSE.baseMs + REUSE.perClientMs * clients.length))).unref(),
       forget,
     );
     return this.#gathered;

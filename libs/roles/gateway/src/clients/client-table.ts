@@ -21,7 +21,7 @@ const DEPARTED_KEEP_MS = 60_000;
 /** How long a topic or group that a client no longer uses is shown. */
 const NAME_KEEP_MS = 300_000;
 
-/** With these requests a client takes part in a group. Tools describe and delete groups with others. */
+/** The requests with which a client takes part in a group. Tools describe and delete groups with others. */
 const MEMBER_APIS: ReadonlySet<number> = new Set([
   ApiKey.JoinGroup,
   ApiKey.Heartbeat,
@@ -83,7 +83,7 @@ export class ClientTable {
   readonly #clients = new Map<string, KnownClient>();
   /** The clients without a connection, in the order of their departure. */
   readonly #departed = new Set<KnownClient>();
-  /** In the order of their last change. */
+  /** The sums of departed clients, in the order of their last change. */
   readonly #sums = new Map<string, KnownClient>();
   #topicCount = 0;
   #topicsSweptMs = -Infinity;

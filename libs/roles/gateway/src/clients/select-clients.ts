@@ -59,17 +59,17 @@ function isFiltered({ search, principal, clientId, address, gateway, topic, grou
 function matcherOf(query: ClientQuery, viewer: Viewer): (client: ClientDescription) => boolean {
   const { principal, clientId, address, topic, group } = query;
   // A filter must not reveal who uses a topic or group that the caller may not describe.
-  if ((topic !== undefined && !viewer.seesTopic(topic)) || (group !== undefined && !viewer.seesGroup(group)))
-    return () => false;
+  if (topic !== undefined && !viewer.seesTopic(topic)) return () => false;
+  if (group !== undefined && !viewer.seesGroup(group)) return () => false;
   const search = query.search?.toLowerCase();
-  return (client) =>
-    viewer.seesClientsOf(client.principal) &&
-    (principal === undefined || client.principal === principal) &&
-    (clientId === undefined || client.clientId === clientId) &&
-    (address === undefined || client.address === address) &&
-    (topic === undefined || client.topics.some(({ name }) => name === topic)) &&
-    (group === undefined || client.groups.includes(group)) &&
-    (search === undefined || searchedText(client).includes(search));
+  const tests = [(client: ClientDescription) => viewer.seesClientsOf(client.principal)];
+  if (principal !== undefined) tests.push((client) => client.principal === principal);
+  if (clientId !== undefined) tests.push((client) => client.clientId === clientId);
+  if (address !== undefined) tests.push((client) => client.address === address);
+  if (topic !== undefined) tests.push((client) => client.topics.some(({ name }) => name === topic));
+  if (group !== undefined) tests.push((client) => client.groups.includes(group));
+  if (search !== undefined) tests.push((client) => searchedText(client).includes(search));
+  return (client) => tests.every((test) => test(client));
 }
 
 function searchedText({ clientId, principal, address, software, softwareVersion, lastError }: ClientDescription) {
