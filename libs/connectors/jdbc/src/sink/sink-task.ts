@@ -140,8 +140,9 @@ export class JdbcSinkTask implements SinkTask {
     const change = changeOf(record, this.settings, this.placeholder);
     if (change === undefined) return undefined;
     if (change.kind === "truncate") return { table: change.table };
-    const isAppended = keyMode === "none" || keyMode === "kafka" || (insertMode === "insert" && !deletes);
-    if (!isAppended) return { table: change.table, key: rowIdOf(change) };
+    const hasRowKey = keyMode === "record_key" || keyMode === "record_value";
+    const changesRows = insertMode !== "insert" || deletes;
+    if (hasRowKey && changesRows) return { table: change.table, key: rowIdOf(change) };
     // Only a truncation replaces an appended row.
     return this.settings["truncate.enabled"] ? { table: change.table, key: String(record.offset) } : undefined;
   }
