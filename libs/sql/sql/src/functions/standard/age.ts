@@ -60,7 +60,7 @@ function textOf({ months, micros }: Age): string {
 }
 
 const TIMES = "end TIMESTAMP(6), start TIMESTAMP(6)";
-const AGE_TYPE: DataType = { kind: "STRING", meaning: "unordered" };
+const AGE_TYPE: DataType = { kind: "STRING", meaning: "opaque" };
 
 export const ageFunctions: VariantsByName = {
   AGE: [
