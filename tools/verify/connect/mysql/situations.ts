@@ -69,8 +69,9 @@ export async function checkTransactions(server: MysqlServer): Promise<string> {
     await run(server, [isMysql ? "SET gtid_next = 'AUTOMATIC:tag'" : "SET gtid_domain_id = 5", insert(3)]);
     await expect([3]);
     assert.match(String(offsets[0]!.offset.gtids), isMysql ? /:tag:1/ : /5-1-1/);
-    // After a failover, only the GTIDs are valid.
-    offsets = [{ ...offsets[0]!, offset: { ...offsets[0]!.offset, file: "other.000009", pos: 999 } }];
+    // After a failover, the offset names a file of another server, and only the GTIDs are valid.
+    const otherFile = { file: "other.000009", file_id: "99-1", pos: 999 };
+    offsets = [{ ...offsets[0]!, offset: { ...offsets[0]!.offset, ...otherFile } }];
   }
 
   const warnings: string[] = [];
