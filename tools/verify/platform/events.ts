@@ -42,15 +42,14 @@ async function upgrade({ shop, random, newest }: Life): Promise<void> {
   await cluster.moldau("cluster", "finalize");
 }
 
-async function migrate({ shop, checks }: Life): Promise<void> {
-  // Django adds a field like the second one. The log then has neither its default nor the values of the existing rows.
+async function migrate({ shop }: Life): Promise<void> {
+  // Django adds a field like the second one. The log then has neither its default nor the values of the existing rows, so
+  // the copy becomes equal only if the connector reads the table again.
   await shop.source.query(`
     ALTER TABLE orders ADD COLUMN currency text NOT NULL DEFAULT 'EUR';
     ALTER TABLE customers ADD COLUMN tier text DEFAULT 'basic';
     ALTER TABLE customers ALTER COLUMN tier DROP DEFAULT;
     INSERT INTO customers VALUES (0, 'Grace', '00501', 'gold')`);
-  await checks.unhealthy("incidents");
-  await checks.repair(await shop.health());
 }
 
 async function changeFiles({ shop }: Life): Promise<void> {
