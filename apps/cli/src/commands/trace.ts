@@ -4,6 +4,7 @@
 import { GENERATED_NODE_IDS, withNodeNames } from "@moldau/base";
 import {
   labelOf,
+  missingGatewaysOf,
   passesThrough,
   slowGroupsOf,
   type Span,
@@ -98,16 +99,19 @@ async function run(session: Session, topic: string | undefined, options: Options
   const hasUser = /SASL|SSL/i.test(properties.get("security.protocol") ?? "");
   const read: ReadSpans = async (query) => {
     const signal = query.sampleMs ? terminal.interrupted() : undefined;
-    const found = await Promise.all([
-      readSpans(query, signal),
-      options.slow ? [] : readServiceSpans(session, services, query),
-    ]);
-    if (!hasUser) return found.flat();
+    const ofServices = options.slow ? [] : readServiceSpans(session, services, query);
+    const [all, served] = await Promise.all([readSpans(query, signal), ofServices]);
+    const { spans, warning } = missingGatewaysOf(all);
+    if (warning !== undefined) services.problems.add(warning);
+    // Every process of this release adds its list of gateways.
+    if (query.listsGateways && spans.length === all.length)
+      services.problems.add("no request can be listed, because the admin port belongs to an older release");
+    if (!hasUser) return [...spans, ...served];
     // The admin port does not authenticate users, so the spans are filtered here by the user's tenant and permissions.
     const { spansOfTenant, visibleSpans } = await import("@moldau/services-kit");
     return session.withAdmin(async (client) => {
       const tenant = await client.ownTenant();
-      return visibleSpans([...(tenant ? spansOfTenant(found[0], tenant) : found[0]), ...found[1]], client);
+      return visibleSpans([...(tenant ? spansOfTenant(spans, tenant) : spans), ...served], client);
     });
   };
   if (topic !== undefined && !options.last && !options.slow)
@@ -120,13 +124,15 @@ async function run(session: Session, topic: string | undefined, options: Options
     .filter(({ parts }) => wanted === undefined || parts.some(({ name }) => name.toLowerCase() === `kafka.${wanted}`))
     .filter((each) => passesThrough(each, { ...options, topic }))
     .sort((a, b) => workMs(b) - workMs(a));
-  if (options.slow) return showSlow(session, found, options);
-  const isNarrowed = [options.last, options.id, options.request, options.query, options.connector].some(Boolean);
+  const isNarrowed = [options.last, options.slow, options.id, options.request, options.query, options.connector].some(
+    Boolean,
+  );
   if (found.length === 0 && topic !== undefined && !isNarrowed) {
     await session.note(`${topic} had no requests, so a request for its end offsets is traced; --write traces a record`);
     found.push(await traceOfProbe(session, read, await traceEndOffsets(session, topic)));
   }
   for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
+  if (options.slow) return showSlow(session, found, options);
   const drawn = found.slice(0, options.count);
   await print(session, options, drawn.map(dataOf), async () => {
     if (found.length === 0) return nothingFound({ ...options, topic });
@@ -186,7 +192,7 @@ async function sample(session: Session, read: ReadSpans, { seconds, last, slow, 
     if (traceId === undefined) throw usageError("--id must be 32 hexadecimal digits, or a traceparent");
     return tracesOf(await read({ traceId }));
   }
-  if (last || slow) return tracesOf(await read({}));
+  if (last || slow) return tracesOf(await read({ listsGateways: slow === true }));
   await session.note(`sampling for ${seconds} s`);
   const sampled = await read({ sampleMs: seconds * 1_000 });
   // A record's trace may have begun before the sample.

@@ -11,6 +11,7 @@ export const DEFAULT_ADMIN_PORT = "127.0.0.1:9644";
 export interface SpanQuery {
   sampleMs?: number;
   traceId?: string;
+  listsGateways?: boolean;
 }
 
 /**
@@ -41,12 +42,13 @@ export function spanReader(
 async function readSpans(
   ports: AdminPorts,
   address: string,
-  { sampleMs = 0, traceId = "" }: SpanQuery,
+  { sampleMs = 0, traceId = "", listsGateways }: SpanQuery,
   signal: AbortSignal | undefined,
 ): Promise<Span[]> {
   const search = new URLSearchParams();
   if (sampleMs > 0) search.set("ms", String(sampleMs));
   if (traceId !== "") search.set("trace", traceId);
+  if (listsGateways) search.set("gateways", "");
   const path = search.size > 0 ? `/traces?${search.toString()}` : "/traces";
   const timeout = AbortSignal.timeout(timerMs(sampleMs + RESPONSE_MS));
   const hint = "give the admin port of a process with --admin (moldau up prints it, moldau.admin.listener sets it)";

@@ -1,4 +1,4 @@
-import { slowGroupsOf } from "./slow-requests";
+import { missingGatewaysOf, slowGroupsOf } from "./slow-requests";
 import type { Span } from "./span";
 import { tracesOf } from "./trace";
 
@@ -37,4 +37,12 @@ it("groups requests by cause, with the slowest trace and the most affected names
 
 it("leaves out earlier requests", () => {
   expect(slowGroupsOf(traces, 60).map(({ cause, share }) => [cause, share])).toEqual([["error", 1]]);
+});
+
+it("names the gateways for which no process has responded", () => {
+  const list = (nodes: string) => request("", 0, { "moldau.gateways": "301,302,303", "moldau.nodes": nodes });
+  const other = request("a", 0, {});
+  const { spans, warning } = missingGatewaysOf([list("1,101"), other, list("302")]);
+  expect([spans, warning]).toEqual([[other], expect.stringContaining("gateways 301, 303 are missing")]);
+  expect(missingGatewaysOf([list("301,302"), list("303")]).warning).toBeUndefined();
 });

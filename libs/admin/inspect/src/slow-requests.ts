@@ -1,6 +1,7 @@
 // Groups the slow and failed requests in traces by their cause, for `moldau trace --slow` and the console. A gateway names the
 // cause on a request's span, and keeps one trace for many similar requests.
 import type { RequestCause, SlowGroup } from "@moldau/console-api";
+import type { Span } from "./span";
 import { type Part, topicsOf, type Trace } from "./trace";
 
 const SIMILAR = "moldau.similar_requests";
@@ -20,6 +21,23 @@ const texts: Record<Exclude<RequestCause, "error">, (node: string) => string> = 
   coordinator: (node) => `waited for coordinator${node}`,
   controller: (node) => `waited for controller${node}`,
 };
+
+/**
+ * Takes out the spans in which each process that has responded names its nodes and the cluster's gateways. `warning` names the
+ * gateways for which no process has responded.
+ */
+export function missingGatewaysOf(all: readonly Span[]): { spans: Span[]; warning: string | undefined } {
+  const isList = ({ attributes }: Span) => "moldau.gateways" in attributes;
+  const lists = all.filter(isList);
+  const idsIn = (key: string) =>
+    new Set(lists.flatMap(({ attributes }) => String(attributes[key]).match(/\d+/g) ?? []));
+  const answered = idsIn("moldau.nodes");
+  const missing = [...idsIn("moldau.gateways")].filter((id) => !answered.has(id));
+  const warning =
+    `the requests of ${missing.length === 1 ? "gateway" : "gateways"} ${missing.join(", ")} are missing: ` +
+    "a gateway must respond, run this release, and have an RPC listener or be given to moldau trace with --admin";
+  return { spans: all.filter((span) => !isList(span)), warning: missing.length > 0 ? warning : undefined };
+}
 
 /** The causes of the requests that have ended since `sinceMs`, the most frequent first. */
 export function slowGroupsOf(traces: readonly Trace[], sinceMs = 0): SlowGroup[] {

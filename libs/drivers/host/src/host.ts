@@ -26,7 +26,7 @@ import {
 import type { Access } from "@moldau/security";
 import { systemClock } from "@moldau/timers";
 import { createAccess } from "./access";
-import { clusterSpans } from "./cluster-spans";
+import { clusterSpans, processSpans } from "./cluster-spans";
 import { ClusterView } from "./console/cluster-view";
 import { followDynamicConfig, followTraceSettings } from "./follow-dynamic-config";
 import { inheritSettings, SETTINGS_WAIT } from "./inherit-settings";
@@ -86,6 +86,8 @@ export interface RunningHost {
   settingWarnings(): string[];
   /** The last spans of this process, and of all others that it can ask. */
   traces(query: SpanQuery): Promise<FinishedSpan[]>;
+  /** The last spans of this process alone. */
+  ownTraces(query: SpanQuery): Promise<FinishedSpan[]>;
   /** The nodes and their load, for the console. */
   readonly view: ClusterView;
   /** Clean stop: leaders and shards move away, then gateways stop first and the quorum last. */
@@ -299,13 +301,17 @@ class Host implements RunningHost {
     return this.storedSettings.warnings;
   }
 
+  ownTraces(query: SpanQuery): Promise<FinishedSpan[]> {
+    const nodes = { image: this.view.image, ownIds: [...this.services.keys()] };
+    return processSpans(this.options.telemetry.tracing, nodes, query);
+  }
+
   traces(query: SpanQuery): Promise<FinishedSpan[]> {
-    const { tracing } = this.options.telemetry;
     const others = [...(this.view.image?.brokers ?? [])].filter(
       ([id, { endpoints }]) => !this.services.has(id) && endpoints.has("RPC"),
     );
     return clusterSpans(
-      tracing,
+      this.ownTraces(query),
       others.map(([id]) => this.nodes[0]!.peers.node(id)),
       query,
     );
@@ -333,7 +339,7 @@ class Host implements RunningHost {
       nodeService(
         { given: () => spec.config.given() },
         loggers,
-        this.options.telemetry.tracing,
+        (query) => this.ownTraces(query),
         (part, deposit) => this.view.ownReport(part, deposit),
         async (proposal) => this.configs.get(nodeId)?.problemWith(proposal),
       ),

@@ -1,6 +1,6 @@
 import { KafkaError } from "@moldau/base";
 import { noContext } from "@moldau/rpc";
-import { createLogger, Loggers, noTracing } from "@moldau/telemetry";
+import { createLogger, Loggers } from "@moldau/telemetry";
 import { nodeService } from "./node-service";
 
 const start = () => {
@@ -9,7 +9,8 @@ const start = () => {
   );
   loggers.create("moldau.broker", {});
   const given = new Map([["log.retention.ms", "1000"]]);
-  const service = nodeService({ given: () => given }, loggers, noTracing, () => Promise.reject(new Error("not used")));
+  const unused = () => Promise.reject(new Error("not used"));
+  const service = nodeService({ given: () => given }, loggers, unused, unused);
   const alter = (changes: [string, string?][], validateOnly = false) =>
     service.alterLoggers({ changes: changes.map(([name, level]) => ({ name, level })), validateOnly }, noContext);
   return { loggers, service, alter };

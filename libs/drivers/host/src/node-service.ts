@@ -4,7 +4,7 @@ import type { ProcessReport } from "@moldau/console-api";
 import type { NodeDefinition, ProposedConfig } from "@moldau/contracts";
 import { clusterFeatures } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
-import { type Loggers, logLevels, querySpans, ROOT_LOGGER, type Tracing } from "@moldau/telemetry";
+import { type FinishedSpan, type Loggers, logLevels, ROOT_LOGGER, type SpanQuery } from "@moldau/telemetry";
 
 /**
  * Serves what only the process itself knows: its static configuration, the features of its release, its last spans, its load, and its loggers, whose levels can be set until
@@ -14,12 +14,12 @@ import { type Loggers, logLevels, querySpans, ROOT_LOGGER, type Tracing } from "
 export function nodeService(
   config: Pick<Config, "given">,
   loggers: Loggers,
-  tracing: Tracing,
+  spans: (query: SpanQuery) => Promise<FinishedSpan[]>,
   report: (part: string, deposit?: string) => Promise<ProcessReport>,
   validate?: (proposal: ConfigProposal) => Promise<string | undefined>,
 ): Service<typeof NodeDefinition> {
   return {
-    traces: async (query) => ({ spans: JSON.stringify(await querySpans(tracing, query)) }),
+    traces: async (query) => ({ spans: JSON.stringify(await spans(query)) }),
     report: async ({ part, deposit }) => ({ report: JSON.stringify(await report(part, deposit)) }),
     describe: async ({ proposed }) => ({
       problem: proposed && (await validate?.(proposalOf(proposed))),

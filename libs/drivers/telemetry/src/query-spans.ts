@@ -8,6 +8,8 @@ export interface SpanQuery {
   sampleMs: number;
   /** Only spans of this trace; empty for all. */
   traceId: string;
+  /** Each process adds a span that names its own gateways and all that it knows, so that a reader notices the missing ones. */
+  listsGateways?: boolean | undefined;
 }
 
 /** The additional wait for requests that began during the sampling, and end after it. */
@@ -15,10 +17,10 @@ const GRACE_MS = 250;
 /** A sample must be answered before the connection is closed. */
 const SAMPLE_MS_MAX = 25_000;
 
-/** `ms` samples what runs now for so long; `trace` selects one trace. */
+/** `ms` samples what runs now for so long; `trace` selects one trace; `gateways` sets `listsGateways`. */
 export function spanQueryOf(given: URLSearchParams): SpanQuery {
   const sampleMs = Math.round(Math.min(SAMPLE_MS_MAX, Math.max(0, Number(given.get("ms")) || 0)));
-  return { sampleMs, traceId: given.get("trace") ?? "" };
+  return { sampleMs, traceId: given.get("trace") ?? "", listsGateways: given.has("gateways") };
 }
 
 export async function querySpans(tracing: Tracing, query: SpanQuery): Promise<FinishedSpan[]> {

@@ -37,8 +37,8 @@ export class ClusterReports {
     return this.cache.get(part, () => this.source.reports(part));
   }
 
-  spans({ sampleMs = 0, traceId = "" }): Promise<Span[]> {
-    return this.source.traces({ sampleMs, traceId });
+  spans({ sampleMs = 0, traceId = "", listsGateways = false }): Promise<Span[]> {
+    return this.source.traces({ sampleMs, traceId, listsGateways });
   }
 
   /** Returns the load of each topic, summed over the brokers. */

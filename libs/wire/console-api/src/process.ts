@@ -98,7 +98,7 @@ export interface ClusterSource<Span> {
   mayEnforceAcls?(): Promise<boolean>;
   /** One for each process that answers. */
   reports(part: ReportPart): Promise<ProcessReport[]>;
-  traces(query: { sampleMs: number; traceId: string }): Promise<Span[]>;
+  traces(query: { sampleMs: number; traceId: string; listsGateways?: boolean }): Promise<Span[]>;
 }
 
 export interface ConsoleSettings {

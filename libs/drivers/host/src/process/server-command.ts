@@ -1,7 +1,7 @@
 import { parseArgs } from "node:util";
 import { loadConfig, mountedConfigFile, settingsForOtherRoles } from "@moldau/config";
 import { formatOnce, mountPoints, unusedVolumeWarnings } from "@moldau/container";
-import { createTelemetry, querySpans } from "@moldau/telemetry";
+import { createTelemetry } from "@moldau/telemetry";
 import { startAdminServer, type AdminServer } from "../admin-server";
 import { type LoadConsole, mountConsole } from "../console/mount-console";
 import { startHost } from "../host";
@@ -164,7 +164,7 @@ export async function serverCommand(args: string[], options: ServerCommandOption
     const link = linkToParent({
       status: () => ({ notReady: host.notReady(), addresses: host.kafkaAddresses(), warnings: host.settingWarnings() }),
       metrics: () => telemetry.metrics.render(),
-      traces: (query) => querySpans(telemetry.tracing, query),
+      traces: (query) => host.ownTraces(query),
       view: host.view,
       stop: life.stop,
       reopenLog: () => telemetry.reopenLog(),

@@ -4,6 +4,7 @@ import { HttpError, validateInput, visibleSpans } from "@moldau/services-kit";
 import {
   isWait,
   labelOf,
+  missingGatewaysOf,
   passesThrough,
   placeOf,
   serviceTracesPath,
@@ -33,7 +34,10 @@ const traceInput = Type.Object({ id: text });
 export const traceReads: Readers<"traces" | "trace"> = {
   async traces(input, ctx) {
     const { sample, ...filter } = validateInput(tracesInput, input);
-    const { spans, problems, named } = await readSpans(ctx, { sampleMs: sample === "true" ? SAMPLE_MS : 0 });
+    const { spans, problems, named } = await readSpans(ctx, {
+      sampleMs: sample === "true" ? SAMPLE_MS : 0,
+      listsGateways: true,
+    });
     const traces = tracesOf(spans).filter((trace) => passesThrough(trace, filter));
     const rows = traces.map((trace) => rowOf(trace, named)).sort((a, b) => b.workMs - a.workMs);
     const causes = slowGroupsOf(traces).map((group) => ({ ...group, text: named(group.text) }));
@@ -67,7 +71,7 @@ export const traceReads: Readers<"traces" | "trace"> = {
  * Collects the spans that the user may see from the nodes and the services. `named` replaces node ids in a text with their
  * names.
  */
-async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?: string }) {
+async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?: string; listsGateways?: boolean }) {
   const reports = (await ctx.reportsIfAllowed()) ?? (await ctx.clusterReports());
   // The cluster's services have no spans for a tenant.
   const services = "nodes" in reports ? ctx.traceSources : ctx.tenantTraceSources;
@@ -81,9 +85,10 @@ async function readSpans(ctx: UserContext, query: { sampleMs?: number; traceId?:
     }),
   );
   const found = await Promise.all([reports.spans(query), ...ofServices]);
-  const spans = found.filter((each) => Array.isArray(each)).flat();
+  const { spans, warning } = missingGatewaysOf(found.filter((each) => Array.isArray(each)).flat());
   const nodes = reports instanceof ClusterReports ? await reports.nodes() : [];
   const named = (text: string) => withNodeNames(text, nodes);
+  if (warning !== undefined) problems.push(named(warning));
   return { named, spans: (await ctx.isSecured()) ? await visibleSpans(spans, ctx.admin) : spans, problems };
 }
 

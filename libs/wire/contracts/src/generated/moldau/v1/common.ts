@@ -100,7 +100,7 @@ export interface Phases {
   replicationUs: number;
   /** A coordinator's append to its shard. */
   appendUs: number;
-  /** The follower of `replication_us`, or the partition leader of `append_us`. */
+  /** The follower of `replication_us`, or the partition leader of `append_us` (-1 if there was none). */
   peerId: number;
   /** That leader's reply. */
   append?:

@@ -65,6 +65,8 @@ export interface TracesRequest {
   sampleMs: number;
   /** Only spans of this trace, 32 hexadecimal digits; empty for all. */
   traceId: string;
+  /** Adds a span that names the gateways of this process, and all that it knows. */
+  listsGateways?: boolean | undefined;
 }
 
 export interface TracesReply {
@@ -568,7 +570,7 @@ export const LoggerChange: MessageFns<LoggerChange> = {
 };
 
 function createBaseTracesRequest(): TracesRequest {
-  return { sampleMs: 0, traceId: "" };
+  return { sampleMs: 0, traceId: "", listsGateways: undefined };
 }
 
 export const TracesRequest: MessageFns<TracesRequest> = {
@@ -578,6 +580,9 @@ export const TracesRequest: MessageFns<TracesRequest> = {
     }
     if (message.traceId !== "") {
       writer.uint32(18).string(message.traceId);
+    }
+    if (message.listsGateways !== undefined) {
+      writer.uint32(24).bool(message.listsGateways);
     }
     return writer;
   },
@@ -609,6 +614,14 @@ export const TracesRequest: MessageFns<TracesRequest> = {
             }
 
             message.traceId = reader.string();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.listsGateways = reader.bool();
             continue;
           }
         }
