@@ -1,6 +1,6 @@
 // When a database widens a column, its captured table and the views that read it get the wider type. Nothing else of their
 // definitions changes.
-import type { DataType } from "@moldau/rows";
+import { type DataType, withoutMicros } from "@moldau/rows";
 import {
   type Catalog,
   type CatalogChange,
@@ -87,7 +87,7 @@ export async function wideningOfView(
 }
 
 function continues(column: Column, former: Column): boolean {
-  const kinds = [column.type.kind, former.type.kind];
+  const kinds = [column, former].map(({ type }) => withoutMicros(type).kind);
   const isSimilar = kinds[0] === kinds[1] || kinds.every((kind) => NUMBERS.includes(kind));
   return column.name === former.name && column.role === former.role && isSimilar;
 }
