@@ -3,7 +3,7 @@ import { compress } from "@moldau/compression";
 import { type AppendRequest, newPhases, type Phases } from "@moldau/contracts";
 import { ApiKey, traceTag, writeMetadataRequest, writeProduceRequest, type Writer } from "@moldau/protocol";
 import { buildBatch } from "@moldau/record-batch";
-import { createTestTelemetry, startTracing } from "@moldau/telemetry";
+import { createTestTelemetry, noTracing, startTracing } from "@moldau/telemetry";
 import { appended, image, noMemory, startGateway, topicId } from "../testing/one-gateway";
 
 const traceId = "4bf92f3577b34da6a3ce929d0e0e4736";
@@ -13,6 +13,8 @@ const context = (spanId: string, flags = "01") => `00-${traceId}-${spanId.padSta
 function start({ sampled = true, tookMs = 0, errorCode = 0, phases = undefined as Partial<Phases> | undefined } = {}) {
   const { log, metrics } = createTestTelemetry();
   const tracing = startTracing({ service: "s", nodeId: 301, url: "", log, metrics, sampleRatio: 0, slowMs: 1_000 });
+  // The gateway's clock is simulated, so the real pauses of this process do not lie in its time.
+  tracing.lastPause = noTracing.lastPause;
   if (sampled) tracing.watch(60_000);
   let nowMs = performance.now();
   const append = (_brokerId: number, request: AppendRequest) => {
@@ -100,7 +102,10 @@ it("records what was slow or failed although it was not sampled, and nothing els
   expect([Math.round(call!.durationMs), call!.attributes["moldau.peer.node.id"]]).toEqual([1_100, 1]);
   expect(request!.attributes).toMatchObject({ "moldau.cause": "broker", "moldau.cause.node.id": 1 });
   const failed = start({ sampled: false, errorCode: KafkaError.NOT_ENOUGH_REPLICAS });
+  // The limit is for one second, however long this loop takes.
+  const now = jest.spyOn(performance, "now").mockReturnValue(performance.now());
   for (let i = 0; i < 100; i++) await failed.produce("");
+  now.mockRestore();
   expect(failed.requests()).toHaveLength(20);
   expect(failed.requests()[0]).toMatchObject({ error: "NOT_ENOUGH_REPLICAS" });
   expect(failed.requests().at(-1)!.attributes).toMatchObject({
