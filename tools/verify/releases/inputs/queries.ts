@@ -16,7 +16,8 @@ import { SqlUser } from "./sql-requests";
 
 type Tools = typeof Forms & typeof Producers & typeof Generator & typeof Records;
 
-const analyst = new SqlUser("analyst");
+/** The dialect is the release's default, and the upgrade step for programs that rely on it. */
+const analyst = new SqlUser("analyst", { "moldau.sql.dialect": "ksql" });
 /** The last digits of a sum of doubles depend on the order in which partitions are read. */
 const DIGITS = 11;
 
@@ -138,8 +139,7 @@ class Queries implements Rounds {
   /** Judges the first response, or returns a probe if the query reads the output of another one. */
   private async runFinite(query: Generator.Query): Promise<Probe<Site>[]> {
     const name = query.text("finite");
-    const read = async (site: Site) =>
-      rowsOf(await this.tools.runFinite(await site.url("sql", analyst.name), name), query);
+    const read = async (site: Site) => rowsOf(await this.tools.runFinite(await analyst.urlAt(site), name), query);
     if (name.includes("copied_")) return [{ name, read }];
     await this.context.lockstep.step(name, read);
     return [];
@@ -149,10 +149,7 @@ class Queries implements Rounds {
     const name = `${query.text("push")} EMIT ${query.emit ?? "CHANGES"}`;
     const bySite = new Map<Site, Forms.TransientQuery>();
     await this.context.lockstep.prepare(async (site) => {
-      bySite.set(
-        site,
-        new this.tools.TransientQuery(await site.url("sql", analyst.name), name, { upserts: query.isTable }),
-      );
+      bySite.set(site, new this.tools.TransientQuery(await analyst.urlAt(site), name, { upserts: query.isTable }));
     });
     opened.push(...bySite.values());
     return { name, read: (site) => Promise.resolve(bySite.get(site)!.observed()).then(rowsOf) };

@@ -7,6 +7,7 @@ import { request } from "node:https";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { pipeline } from "node:stream";
+import { json } from "node:stream/consumers";
 import { type Admin, createAdmin } from "@moldau/client";
 import { bundleOf, freePorts, type LocalCluster, Program, startLocalCluster, until } from "../../../support/cluster";
 import type { Tree } from "../releases";
@@ -23,6 +24,8 @@ const SERVICES = ["registry", "sql", "connect"] as const;
 const COMMAND_MS = 180_000;
 
 type Service = (typeof SERVICES)[number];
+
+export type SqlProperties = Readonly<Record<string, string>>;
 
 /** What runs on a site during one round. */
 export interface Installation extends Side {
@@ -134,13 +137,14 @@ export class Site implements Side {
   }
 
   /** A plain URL that leads to a service with a user's credentials, because the releases' generators know neither TLS nor users. */
-  async url(service: Service, user: string): Promise<string> {
-    const key = `${service} ${user}`;
-    if (!this.relays.has(key)) this.relays.set(key, this.relay(this.ports[service], user));
+  async url(service: Service, user: string, sqlProperties?: SqlProperties): Promise<string> {
+    const key = JSON.stringify([service, user, sqlProperties]);
+    if (!this.relays.has(key)) this.relays.set(key, this.relay(this.ports[service], user, sqlProperties));
     return `http://127.0.0.1:${((await this.relays.get(key)!).address() as AddressInfo).port}`;
   }
 
-  private async relay(port: number, user: string): Promise<Server> {
+  /** The release's programs have no parameter for properties, so the relay adds `sqlProperties` to their requests. */
+  private async relay(port: number, user: string, sqlProperties: SqlProperties | undefined): Promise<Server> {
     const target = {
       host: "127.0.0.1",
       port,
@@ -150,6 +154,7 @@ export class Site implements Side {
     };
     const server = createServer({ keepAliveTimeout: 0 }, (incoming, outgoing) => {
       const headers = { ...incoming.headers, host: `127.0.0.1:${port}` };
+      if (sqlProperties) delete headers["content-length"];
       const forwarded = request({ ...target, method: incoming.method, path: incoming.url, headers }, (response) => {
         outgoing.writeHead(response.statusCode!, response.headers).flushHeaders();
         pipeline(response, outgoing, () => forwarded.destroy());
@@ -158,7 +163,16 @@ export class Site implements Side {
         "error",
         ({ message }) => outgoing.headersSent || outgoing.writeHead(502).end(JSON.stringify({ message })),
       );
-      incoming.pipe(forwarded);
+      if (!sqlProperties) return void incoming.pipe(forwarded);
+      const field = incoming.url === "/query-stream" ? "properties" : "streamsProperties";
+      const withProperties = (body: Record<string, object>) => ({
+        ...body,
+        [field]: { ...body[field], ...sqlProperties },
+      });
+      json(incoming).then(
+        (body) => forwarded.end(JSON.stringify(withProperties(body as Record<string, object>))),
+        (error: Error) => forwarded.destroy(error),
+      );
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
     return server;
@@ -172,8 +186,7 @@ export class Site implements Side {
     const own = { PATH: process.env["PATH"], HOME: this.folder, MOLDAU_ADMIN: `http://127.0.0.1:${this.ports.admin}` };
     return {
       cwd: this.folder,
-      // The dialect is the release's default, and the upgrade step for programs that rely on it.
-      env: { ...own, KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest", KSQL_MOLDAU_SQL_DIALECT: "ksql" },
+      env: { ...own, KSQL_KSQL_STREAMS_AUTO_OFFSET_RESET: "earliest" },
     };
   }
 

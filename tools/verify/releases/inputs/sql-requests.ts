@@ -1,6 +1,6 @@
 // Statements and queries through the HTTP API of a site's SQL server.
 import { Unordered } from "./differences";
-import type { Site } from "./site";
+import type { Site, SqlProperties } from "./site";
 
 const REQUEST_MS = 120_000;
 
@@ -10,7 +10,15 @@ export interface Selected {
 }
 
 export class SqlUser {
-  constructor(readonly name: string) {}
+  constructor(
+    readonly name: string,
+    private readonly properties?: SqlProperties,
+  ) {}
+
+  /** The address at which requests have this user's credentials and properties. */
+  urlAt(site: Site): Promise<string> {
+    return site.url("sql", this.name, this.properties);
+  }
 
   async execute(site: Site, ksql: string): Promise<void> {
     await this.post(site, "/ksql", { ksql, streamsProperties: { "auto.offset.reset": "earliest" } });
@@ -26,7 +34,7 @@ export class SqlUser {
   }
 
   private async post(site: Site, path: string, body: object): Promise<string> {
-    const response = await fetch((await site.url("sql", this.name)) + path, {
+    const response = await fetch((await this.urlAt(site)) + path, {
       method: "POST",
       headers: { "content-type": "application/json" },
       body: JSON.stringify(body),
