@@ -44,7 +44,10 @@ export const suites = {
     tiering: suite("tiering", "tiered storage under faults, and the restore from its bucket (MinIO)"),
     balancer: suite("balancer", "brokers that are lost, added and decommissioned under load"),
     gateways: suite("gateways", "gateways that come and go, and whole traces (JDK, Python, Chromium)"),
-    "slow-requests": suite("slow-requests", "ten causes of slow and failed requests, each named by moldau trace --slow"),
+    "slow-requests": suite(
+      "slow-requests",
+      "ten causes of slow and failed requests, each named by moldau trace --slow",
+    ),
     traces: suite("traces", "the spans of random producers and readers against a model, exported with gRPC (Go)"),
   },
   "Are the results of Streams, SQL and Connect right?": {

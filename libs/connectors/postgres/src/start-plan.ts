@@ -79,7 +79,8 @@ export function planStart(state: StartState): StartPlan {
   // Only a capture has a slot of its own for certain. Otherwise, a slot that is lost or has moved on one timeline may mean that
   // two connectors share its name, and another system that the address is wrong.
   const hasForked = !isOtherSystem && (fork !== undefined || hasFailedOver(state));
-  const isRepaired = config.capture || (repairs && hasForked && mode === "initial");
+  const repairsFork = repairs && hasForked && mode === "initial";
+  const isRepaired = config.capture || repairsFork;
   const planAfterGap = (cause: string, otherRemedy = ""): StartPlan => {
     const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;
     // A `tableOid` of 0 means that the snapshot has stored no progress in any table.

@@ -35,8 +35,9 @@ export function failurePolicyOf(
 ): FailurePolicy {
   const { dialect, sources, properties = {} } = query;
   const flagOf = (name: string) => (name in properties ? properties[name]!.toLowerCase() === "true" : undefined);
+  const isStandardQuery = dialect === "standard" && !isView;
   const needsAll = (topic: string | undefined) =>
-    dialect === "standard" && !isView && (isPull || sources.some((each) => each.isInferred && each.topic === topic));
+    isStandardQuery && (isPull || sources.some((each) => each.isInferred && each.topic === topic));
   return {
     isView,
     failsAt({ stage, error }, topic) {

@@ -64,8 +64,8 @@ function compileRelation(kind: RangeKind, { elementAt, holds }: Relation, args: 
   const element = args.find((arg) => !isRange(arg));
   const boundType = BOUND_TYPES[kind];
   const type = element ? comparableType(boundType, element.type!) : boundType;
-  if (element && (!type || element.type!.kind === "STRING" || element !== args[elementAt ?? -1]))
-    throw mismatch(element, kind.toUpperCase());
+  const fits = (arg: Operand) => type && arg.type!.kind !== "STRING" && arg === args[elementAt ?? -1];
+  if (element && !fits(element)) throw mismatch(element, kind.toUpperCase());
   const convert = converterOf(boundType, type!)!;
   const widened = (bound: Bound) => ({ ...bound, value: convert(bound.value) });
   const parse = (text: string): Range => {

@@ -1,6 +1,6 @@
 import type { Int64 } from "@moldau/rows";
 
-/** In microseconds. */
+/** The units of time, in microseconds. */
 const SECOND = 1_000_000n;
 export const [MINUTE, HOUR, DAY] = [60_000_000n, 3_600_000_000n, 86_400_000_000n];
 

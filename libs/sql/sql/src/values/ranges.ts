@@ -103,7 +103,7 @@ export function rangeText(kind: RangeKind, range: Range): string {
 function admitsValue(lower: Bound, upper: Bound): boolean {
   if (lower.value === null || upper.value === null) return true;
   const order = compareValues(lower.value, upper.value);
-  return order < 0 || (order === 0 && lower.isInclusive && upper.isInclusive);
+  return order === 0 ? lower.isInclusive && upper.isInclusive : order < 0;
 }
 
 export function overlaps(a: Range, b: Range): boolean {
@@ -116,7 +116,7 @@ export function containsRange(outer: Range, inner: Range): boolean {
   const covers = (a: Bound, b: Bound, sign: number) => {
     if (a.value === null || b.value === null) return a.value === null;
     const order = sign * compareValues(a.value, b.value);
-    return order < 0 || (order === 0 && (a.isInclusive || !b.isInclusive));
+    return order === 0 ? a.isInclusive || !b.isInclusive : order < 0;
   };
   return covers(outer.lower, inner.lower, 1) && covers(outer.upper, inner.upper, -1);
 }
