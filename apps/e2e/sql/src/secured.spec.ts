@@ -130,7 +130,7 @@ it("serves PostgreSQL's clients with TLS, the cluster's users and their ACLs", a
     }
   };
   const join = "SELECT t.id, total FROM totals t JOIN orders o ON o.id = t.id WHERE t.id IN (0, 1, 2, 3) ORDER BY 1";
-  expect(await query({ user: "alice" }, join)).toEqual([0, 1, 2, 3].map((id) => [id, 1]));
+  expect(await query({ user: "alice" }, join)).toEqual([0, 1, 2, 3].map((id) => [id, "1"]));
   expect(await query({ user: "alice" }, "SELECT relname FROM pg_class ORDER BY 1")).toEqual([["orders"], ["totals"]]);
   expect(await query({ user: "bob" }, "SELECT attname FROM pg_attribute")).toEqual([]);
   expect(await query({ user: "bob" }, join)).toBe("42501");
