@@ -48,7 +48,7 @@ it("pauses a query and its readers once, and rebuilds them in order", async () =
   const { workloads, rebuilds, appends } = await run();
   expect(workloads.map(({ isStopped }) => isStopped)).toEqual([true, true, false]);
   expect(rebuilds[0]!.script).toMatch(
-    /DROP TABLE B DELETE TOPIC;\nDROP TABLE A .*\nSET .*earliest.*\nCREATE A;\nCREATE B;$/,
+    /DROP TABLE B DELETE TOPIC;\nDROP TABLE A .*\nSET .*earliest.*\nSET .*'ksql';\nCREATE A;\nUNSET .*\nSET .*'ksql';\nCREATE B;\nUNSET .*$/,
   );
   records.push(...appends.get("_moldau-sql-x-commands")!);
   expect(await run()).toMatchObject({ workloads, appends: new Map() });
