@@ -6,6 +6,7 @@
  */
 import { KafkaError } from "@moldau/base";
 import { withCreationFailures } from "@moldau/extensions";
+import { LoopTurn } from "@moldau/host";
 import { GROUP_METADATA_TOPIC } from "@moldau/metadata";
 import {
   callTag,
@@ -46,12 +47,13 @@ type DescribedGroup = Draft<StreamsGroupDescribeResponse["groups"][number]>;
 const CREATE_TIMEOUT_MS = 5_000;
 
 export const streamsGroupHeartbeat: Handler = (call, gateway) => {
+  const turn = new LoopTurn(gateway.clock);
   const request = decode(call, readStreamsGroupHeartbeatRequest);
   const respond = (response: Draft<StreamsGroupHeartbeatResponse>) =>
     encodeResponse(call, writeStreamsGroupHeartbeatResponse, response);
   return ifAdmitted(
     admitHeartbeat(call, gateway, request),
-    () => heartbeat(call, gateway, request).then(respond),
+    () => heartbeat(call, gateway, request, turn).then(respond),
     (errorCode) => respond({ errorCode, status: [] }),
   );
 };
@@ -60,12 +62,16 @@ async function heartbeat(
   call: Call,
   gateway: Gateway,
   request: StreamsGroupHeartbeatRequest,
+  turn: LoopTurn,
 ): Promise<Draft<StreamsGroupHeartbeatResponse>> {
-  const route = routeToOwner(gateway.image, GROUP_METADATA_TOPIC, request.groupId);
-  if (route.error !== undefined) return { errorCode: route.error, status: [] };
+  // A topology may have megabytes. It is decoded, encoded with the tag, and decoded again by a coordinator in this process.
+  if (turn.isOver()) await turn.next();
   const writer = new Writer();
   const tagged = { ...request, unknownTags: [callTag("missingTopics", true)] };
   writeStreamsGroupHeartbeatRequest(writer, tagged, call.version);
+  if (turn.isOver()) await turn.next();
+  const route = routeToOwner(gateway.image, GROUP_METADATA_TOPIC, request.groupId);
+  if (route.error !== undefined) return { errorCode: route.error, status: [] };
   const forwarded = groupCall(call, gateway, request.groupId, writer.toBytes());
   const reply = await askCoordinator(call, gateway, route.ownerId, forwarded);
   if (reply.error !== undefined) return { errorCode: reply.error, status: [] };
