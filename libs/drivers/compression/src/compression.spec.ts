@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { KafkaError } from "@moldau/base";
-import { compress, CompressionError, compressionId, compressionNames, decompress } from "./index";
+import { compress, CompressionError, compressionId, compressionNames, decompress, withDecompressor } from "./index";
 
 const MB = 1024 * 1024;
 const codecs = [0, 1, 2, 3, 4];
@@ -169,3 +169,28 @@ describe("zstd", () => {
 function le24(value: number): number[] {
   return [value & 0xff, (value >> 8) & 0xff, value >> 16];
 }
+
+describe.each(packed)("memory of codec %i", (codec) => {
+  it.each([0, 1, 3_000, 40_000, 3 * MB])("frees an output of %i bytes, and nothing else", (size) => {
+    const data = wordy(size);
+    const input = compress(codec, data);
+    const neighbor = Buffer.from("shares Node's pool");
+    const kept = decompress(codec, input, 4 * MB);
+    const borrowed = withDecompressor((decompressor) => {
+      const output = decompressor(codec, input, 4 * MB);
+      expect(data.equals(output)).toBe(true);
+      return output;
+    });
+    if (size >= 40_000) expect(borrowed).toHaveLength(0);
+    expect(neighbor.toString()).toBe("shares Node's pool");
+    expect(data.equals(kept)).toBe(true);
+    expect(data.equals(decompress(codec, input, 4 * MB))).toBe(true);
+    expect(kept.buffer.byteLength).toBeLessThanOrEqual(Math.max(2 * size, 2 * Buffer.poolSize));
+  });
+});
+
+it("does not free the input that codec 0 returns", () => {
+  const data = wordy(100_000);
+  withDecompressor((decompressor) => decompressor(0, data, MB));
+  expect(data).toHaveLength(100_000);
+});

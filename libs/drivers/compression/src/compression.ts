@@ -1,4 +1,5 @@
 import { KafkaError } from "@moldau/base";
+import { free } from "./bytes";
 import { CompressionError } from "./compression-error";
 import { gunzip, gzip } from "./gzip";
 import { lz4Compress, lz4Decompress } from "./lz4";
@@ -56,6 +57,23 @@ export function decompress(codec: number, bytes: Uint8Array, maxBytes: number): 
       return zstdDecompress(bytes, maxBytes);
     default:
       throw unknownCodec(codec);
+  }
+}
+
+/**
+ * Runs `read` with a `decompress` whose results are freed when `read` ends, which is much cheaper than collecting them. What
+ * `read` returns must not be a view of them.
+ */
+export function withDecompressor<T>(read: (decompressor: typeof decompress) => T): T {
+  const outputs: Uint8Array[] = [];
+  try {
+    return read((codec, bytes, maxBytes) => {
+      const output = decompress(codec, bytes, maxBytes);
+      if (output !== bytes) outputs.push(output);
+      return output;
+    });
+  } finally {
+    for (const output of outputs) free(output);
   }
 }
 

@@ -1,6 +1,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import { asBuffer } from "./bytes";
 import { CompressionError } from "./compression-error";
+import { inflate } from "./zlib-output";
 
 const MAGIC = 0x1f8b;
 /** The header and the trailer of a member. */
@@ -13,14 +14,11 @@ export function gzip(bytes: Uint8Array, level?: number): Uint8Array {
 }
 
 export function gunzip(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  if (declaredSize(asBuffer(bytes)) > maxBytes) throw CompressionError.tooLarge("gzip", maxBytes);
-  try {
-    return gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes) });
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ERR_BUFFER_TOO_LARGE")
-      throw CompressionError.tooLarge("gzip", maxBytes);
-    throw CompressionError.corrupt("gzip", error);
-  }
+  const declaredBytes = declaredSize(asBuffer(bytes));
+  if (declaredBytes > maxBytes) throw CompressionError.tooLarge("gzip", maxBytes);
+  // The trailer describes only the last of several members.
+  const expectedBytes = Math.max(declaredBytes, bytes.length);
+  return inflate("gzip", { expectedBytes, maxBytes }, (options) => gunzipSync(bytes, options));
 }
 
 /** The size in the trailer of the last member, or 0 if the input does not end with a plausible one. Source: RFC 1952, ISIZE. */

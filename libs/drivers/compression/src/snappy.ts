@@ -1,4 +1,4 @@
-import { asBuffer } from "./bytes";
+import { asBuffer, free } from "./bytes";
 import { CompressionError } from "./compression-error";
 import { loadNativeCodec } from "./native-codec";
 
@@ -69,7 +69,10 @@ export function snappyDecompress(bytes: Uint8Array, maxBytes: number): Uint8Arra
     chunks.push(chunk);
     at += length;
   }
-  return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, total);
+  if (chunks.length === 1) return chunks[0]!;
+  const whole = Buffer.concat(chunks, total);
+  for (const chunk of chunks) free(chunk);
+  return whole;
 }
 
 function startsWithMagic(input: Buffer): boolean {

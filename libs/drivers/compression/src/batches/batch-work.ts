@@ -4,16 +4,20 @@ import {
   compressionCodec,
   CorruptBatchError,
   crc32c,
+  type Decompress,
+  findRecord,
+  type FoundRecord,
   HEADER_BYTES,
   isControl,
   Layout,
   LOG_OVERHEAD_BYTES,
+  type RecordSearch,
   validateForAppend,
   type AppendRules,
   type AppendVerdict,
   type BatchHeader,
 } from "@moldau/record-batch";
-import { compress, decompress } from "../compression";
+import { compress, withDecompressor } from "../compression";
 import { CompressionError } from "../compression-error";
 
 /**
@@ -36,7 +40,16 @@ export type PreparedBatch =
   | { ok: true; header: BatchHeader; maxTimestamp?: number; bytes: Uint8Array };
 
 /** Validates a batch, and compresses it again if the topic has a codec of its own. Decompresses it at most once. */
-export function prepareBatch({ bytes, rules, codec, level }: AppendWork): PreparedBatch {
+export function prepareBatch(work: AppendWork): PreparedBatch {
+  return withDecompressor((decompress) => prepare(work, decompress));
+}
+
+/** Throws a CompressionError or CorruptBatchError. */
+export function searchBatch(search: RecordSearch): FoundRecord | undefined {
+  return withDecompressor((decompress) => findRecord(search, decompress));
+}
+
+function prepare({ bytes, rules, codec, level }: AppendWork, decompress: Decompress): PreparedBatch {
   let decompressed: Uint8Array | undefined;
   const unpack = (sourceCodec: number, body: Uint8Array, maxBytes: number) =>
     (decompressed = decompress(sourceCodec, body, maxBytes));

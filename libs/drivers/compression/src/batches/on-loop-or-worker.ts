@@ -3,7 +3,6 @@ import {
   Codec,
   compressionCodec,
   DEFAULT_MAX_DECOMPRESSED_BYTES,
-  findRecord,
   type FoundRecord,
   HEADER_BYTES,
   Layout,
@@ -14,7 +13,7 @@ import {
 } from "@moldau/record-batch";
 import { CompressionError } from "../compression-error";
 import { compress, decompress } from "../compression";
-import { prepareBatch, type AppendWork, type PreparedBatch } from "./batch-work";
+import { prepareBatch, searchBatch, type AppendWork, type PreparedBatch } from "./batch-work";
 import { inWorker } from "./batch-worker";
 
 /**
@@ -63,8 +62,8 @@ export function findInBatch(work: RecordSearch): FoundRecord | undefined | Promi
   const { bytes, maxBytes = DEFAULT_MAX_DECOMPRESSED_BYTES } = work;
   const find = () => inWorker({ ...work, kind: "find" }) as Promise<FoundRecord | undefined>;
   if (recordCount(bytes) > LOOP_RECORDS) return find();
-  if (compressionCodec(bytes[Layout.attributes + 1]!) === Codec.none) return findRecord(work, decompress);
-  return smallFirst(bytes, maxBytes, (limit) => findRecord({ ...work, maxBytes: limit }, decompress), find);
+  if (compressionCodec(bytes[Layout.attributes + 1]!) === Codec.none) return searchBatch(work);
+  return smallFirst(bytes, maxBytes, (limit) => searchBatch({ ...work, maxBytes: limit }), find);
 }
 
 /** Runs `decompress`: synchronously if the result is small, and otherwise in the worker. */

@@ -1,8 +1,8 @@
 import { setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
-import { type BatchHeader, findRecord, RecordCursor, type RecordSearch, rewriteBatch } from "@moldau/record-batch";
+import { type BatchHeader, RecordCursor, type RecordSearch, rewriteBatch } from "@moldau/record-batch";
 import { compress, decompress } from "../compression";
-import { prepareBatch, refusalOf, type AppendWork } from "./batch-work";
+import { prepareBatch, refusalOf, searchBatch, type AppendWork } from "./batch-work";
 
 /** The main program of the worker thread. It is bundled into `worker-source.ts`; other files import only its types. */
 export type Work =
@@ -30,7 +30,7 @@ function doWork(work: Work): Done {
       return { result: { ...prepared, bytes }, moved: bytes };
     }
     case "find":
-      return { result: findRecord(work, decompress) };
+      return { result: searchBatch(work) };
     case "rewrite": {
       const { header, bytes: inside, stays, deleteHorizonMs } = work;
       const records = new RecordCursor(header, inside, 0, inside.length);

@@ -1,6 +1,6 @@
 // Finds the trace contexts that OpenTelemetry's instrumentations write into the headers of records. Source: W3C Trace Context.
-import { CompressionError, decompress } from "@moldau/compression";
-import { Codec, compressionCodec, Layout } from "@moldau/record-batch";
+import { CompressionError, withDecompressor } from "@moldau/compression";
+import { Codec, compressionCodec, type Decompress, Layout } from "@moldau/record-batch";
 import { parseTraceparent } from "@moldau/telemetry";
 import { ContextCursor, TRACEPARENT_BYTES } from "./context-cursor";
 
@@ -36,9 +36,13 @@ export function beginsWithContext(batch: Uint8Array): boolean {
 }
 
 export function inspectBatch(batch: Uint8Array): Inspection {
+  return withDecompressor((decompress) => inspect(batch, decompress));
+}
+
+function inspect(batch: Uint8Array, decompress: Decompress): Inspection {
   const found: Inspection = { sampled: [], hasContext: false, isComplete: false, costUs: 0 };
   const codec = codecOf(batch);
-  const records = unpacked(codec, batch.subarray(Layout.records));
+  const records = unpacked(codec, batch.subarray(Layout.records), decompress);
   if (codec !== Codec.none) {
     const { call, byte } = codec === Codec.gzip ? GZIP_COST : OTHER_CODEC_COST;
     found.costUs = call + byte * (records?.length ?? UNPACKED_BYTES_MAX);
@@ -64,7 +68,7 @@ function codecOf(batch: Uint8Array): number {
   return compressionCodec(batch[Layout.attributes + 1]!);
 }
 
-function unpacked(codec: number, bytes: Uint8Array): Uint8Array | undefined {
+function unpacked(codec: number, bytes: Uint8Array, decompress: Decompress): Uint8Array | undefined {
   try {
     return decompress(codec, bytes, UNPACKED_BYTES_MAX);
   } catch (error) {
