@@ -14,6 +14,7 @@ import type { AbortedTransaction } from "../files/transaction-index";
 import { whenDone, type BatchOpener } from "./batch-opener";
 import type { CleanedTransactions, ControlKind } from "./cleaned-transactions";
 import type { KeyOffsets } from "./key-offsets";
+import type { NewestRecords } from "./newest-records";
 
 /** The last record of an active producer. Source: UnifiedLog.lastRecordsOfActiveProducers. */
 export interface ProducerLastRecord {
@@ -32,6 +33,7 @@ export interface PurgeLimit {
 /** The inputs for decisions about batches, the same for a whole round. Times in milliseconds. */
 export interface FilterContext {
   keys: KeyOffsets;
+  newest: NewestRecords;
   transactions: CleanedTransactions;
   /** The producers, by producer id. */
   producers: ReadonlyMap<number, ProducerLastRecord>;
@@ -78,7 +80,7 @@ export function filterBatch(
   header: BatchHeader,
   context: FilterContext,
 ): FilteredBatch | Promise<FilteredBatch> {
-  const { keys, transactions, nowMs } = context;
+  const { keys, newest, transactions, nowMs } = context;
   const lastOffset = header.baseOffset + header.lastOffsetDelta;
   const control = isControl(header.attributes);
   const horizonMs = hasDeleteHorizon(header.attributes) ? header.baseTimestamp : undefined;
@@ -94,6 +96,14 @@ export function filterBatch(
     lastOffset + 1 === context.endOffset || isProducersLast(header, lastOffset, context.producers);
   if (dropsAllRecords) return keepsEmptyBatch ? emptied(header, aborted) : { ...NOTHING, aborted };
 
+  // The tombstones of a batch with a delete horizon must be read, because each purge is reported.
+  const isCollected = lastOffset <= keys.latestOffset && newest.covers(header.baseOffset) && newest.covers(lastOffset);
+  if (isCollected && !control && horizonMs === undefined) {
+    const { count, hasTombstones } = newest.within({ first: header.baseOffset, last: lastOffset });
+    if (count === 0) return keepsEmptyBatch ? emptied(header, aborted) : { ...NOTHING, aborted };
+    if (count === header.recordCount && !hasTombstones) return { kept: "asItIs", recordsKept: count, aborted };
+  }
+
   return whenDone(context.opener.open(bytes, at, header), (records) => {
     const stays = new Uint8Array(header.recordCount);
     let recordsKept = 0;
@@ -108,7 +118,10 @@ export function filterBatch(
           context.onPurged?.(offset);
           return true;
         }
-        if (offset < keys.get(records.bytes, records.keyStart, keyLength)) return true;
+        const isOutdated = newest.covers(offset)
+          ? !newest.has(offset)
+          : offset < keys.get(records.bytes, records.keyStart, keyLength);
+        if (isOutdated) return true;
       }
       if (isTombstone) hasTombstones = true;
       stays[records.index] = 1;
@@ -136,7 +149,7 @@ export function collectKeys(
   at: number,
   header: BatchHeader,
   from: number,
-  { keys, transactions, opener }: Pick<FilterContext, "keys" | "transactions" | "opener">,
+  { keys, newest, transactions, opener }: Pick<FilterContext, "keys" | "newest" | "transactions" | "opener">,
 ): boolean | Promise<boolean> {
   const lastOffset = header.baseOffset + header.lastOffsetDelta;
   const finishBatch = (fits: boolean): boolean => {
@@ -150,7 +163,8 @@ export function collectKeys(
         const { offset, keyLength } = records;
         if (keyLength < 0 || offset < from) return true;
         if (keys.isFull) return false;
-        keys.put(records.bytes, records.keyStart, keyLength, offset);
+        newest.remove(keys.put(records.bytes, records.keyStart, keyLength, offset));
+        newest.add(offset, records.valueLength < 0);
         return true;
       };
       return whenDone(opener.each(records, collect), finishBatch);

@@ -14,6 +14,7 @@ import { CleanedTransactions } from "./cleaned-transactions";
 import { CleaningAborted } from "./cleaning-aborted";
 import type { CleaningPace } from "./cleaning-pace";
 import { KeyOffsets } from "./key-offsets";
+import { NewestRecords } from "./newest-records";
 import { corruptAt, readChunks } from "./read-chunks";
 
 /** One compaction round of a log. */
@@ -92,6 +93,7 @@ class Cleaning {
   readonly #log: CleanedLog;
   readonly #round: CleaningRound;
   readonly #keys: KeyOffsets;
+  readonly #newest: NewestRecords;
   readonly #opener: BatchOpener;
 
   constructor(environment: Environment, log: CleanedLog, round: CleaningRound, keys: KeyOffsets) {
@@ -99,6 +101,7 @@ class Cleaning {
     this.#log = log;
     this.#round = round;
     this.#keys = keys;
+    this.#newest = new NewestRecords({ from: round.firstDirtyOffset, to: round.endOffset });
     this.#opener = new BatchOpener(environment.batches, log.config, round.pace);
     this.stats = {
       endOffset: round.firstDirtyOffset,
@@ -117,7 +120,7 @@ class Cleaning {
   async collect(): Promise<void> {
     const { firstDirtyOffset, endOffset } = this.#round;
     const keys = this.#keys;
-    const context = { keys, transactions: new CleanedTransactions(), opener: this.#opener };
+    const context = { keys, newest: this.#newest, transactions: new CleanedTransactions(), opener: this.#opener };
     context.transactions.add(await this.#log.abortedTransactions({ from: firstDirtyOffset, to: endOffset }));
     const all = this.#log.segments();
     const dirty = all.slice(floorSegment(all, firstDirtyOffset)).filter(({ baseOffset }) => baseOffset < endOffset);
@@ -165,6 +168,7 @@ class Cleaning {
     try {
       const context: FilterContext = {
         keys: this.#keys,
+        newest: this.#newest,
         transactions,
         producers: new Map([...this.#round.producers()].map((one) => [one.producerId, one])),
         endOffset: this.#round.endOffset,

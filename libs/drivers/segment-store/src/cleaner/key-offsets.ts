@@ -2,6 +2,7 @@ import { assert, md5Into } from "@moldau/base";
 
 /** A digest of four words and an offset. */
 const BYTES_PER_ENTRY = 24;
+const WORDS_PER_ENTRY = BYTES_PER_ENTRY / 4;
 const MAX_SLOTS = Math.floor((2 ** 31 - 1) / BYTES_PER_ENTRY);
 
 /**
@@ -22,6 +23,7 @@ export class KeyOffsets {
   /** The table is complete up to this offset (inclusive); -1 if it is empty. */
   latestOffset = -1;
   readonly #slots: number;
+  /** Both arrays view the same entries, so that a lookup misses the processor's cache once. */
   readonly #digests: Int32Array;
   /** Offset + 1, so that the zeros of fresh memory mean "free". */
   readonly #offsets: Float64Array;
@@ -34,8 +36,8 @@ export class KeyOffsets {
     const wanted = Math.ceil(Math.max(1, limits.keys ?? Infinity) / limits.loadFactor) + 1;
     this.#slots = Math.max(2, Math.min(most, wanted));
     this.capacity = Math.max(1, Math.min(this.#slots - 1, Math.floor(this.#slots * limits.loadFactor)));
-    this.#digests = new Int32Array(this.#slots * 4);
-    this.#offsets = new Float64Array(this.#slots);
+    this.#digests = new Int32Array(this.#slots * WORDS_PER_ENTRY);
+    this.#offsets = new Float64Array(this.#digests.buffer);
   }
 
   get size(): number {
@@ -51,24 +53,26 @@ export class KeyOffsets {
     return this.#size >= this.capacity;
   }
 
-  /** Sets the offset of the key `bytes[start, start + length)`. Check `isFull` before. */
-  put(bytes: Uint8Array, start: number, length: number, offset: number): void {
+  /** Sets the offset of the key `bytes[start, start + length)`, and returns its former one, or -1. Check `isFull` before. */
+  put(bytes: Uint8Array, start: number, length: number, offset: number): number {
     assert(!this.isFull, "the table of keys is full");
     const slot = this.#find(bytes, start, length);
-    if (this.#offsets[slot] === 0) {
+    const former = this.#offsets[offsetIndex(slot)]! - 1;
+    if (former < 0) {
       const digests = this.#digests;
       const digest = this.#digest;
-      const at = slot * 4;
+      const at = slot * WORDS_PER_ENTRY;
       for (let i = 0; i < 4; i++) digests[at + i] = digest[i]!;
       this.#size += 1;
     }
-    this.#offsets[slot] = offset + 1;
+    this.#offsets[offsetIndex(slot)] = offset + 1;
     this.latestOffset = offset;
+    return former;
   }
 
   /** The newest offset of the key; -1 if the table does not have it. */
   get(bytes: Uint8Array, start: number, length: number): number {
-    return this.#offsets[this.#find(bytes, start, length)]! - 1;
+    return this.#offsets[offsetIndex(this.#find(bytes, start, length))]! - 1;
   }
 
   /** The slot of the key, or the free slot for it. There always is one, since at least one slot stays free. */
@@ -81,12 +85,17 @@ export class KeyOffsets {
     const c = digest[2]!;
     const d = digest[3]!;
     let slot = (a >>> 0) % this.#slots;
-    while (this.#offsets[slot] !== 0) {
-      const at = slot * 4;
+    while (this.#offsets[offsetIndex(slot)] !== 0) {
+      const at = slot * WORDS_PER_ENTRY;
       if (digests[at] === a && digests[at + 1] === b && digests[at + 2] === c && digests[at + 3] === d) return slot;
       slot += 1;
       if (slot === this.#slots) slot = 0;
     }
     return slot;
   }
+}
+
+/** An entry has the size of three doubles, and its offset is the last. */
+function offsetIndex(slot: number): number {
+  return 3 * slot + 2;
 }
