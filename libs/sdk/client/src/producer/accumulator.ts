@@ -100,7 +100,8 @@ export class Accumulator {
     this.bytes += record.bytes;
     this.active.add(queue);
     const last = queue.batches.at(-1);
-    const mayJoin = last !== undefined && !last.sealed && !packedOf(last) && !(record instanceof PackedRecords);
+    const mayJoin = last !== undefined && !last.sealed && !(record instanceof PackedRecords);
+    if (mayJoin && last.bytes + record.bytes <= batchBytesMax) this.unpack(last);
     if (mayJoin && last.bytes + record.bytes <= batchBytesMax && mayShareBatch(last.records[0]!.call, record.call)) {
       last.records.push(record);
       last.bytes += record.bytes;
@@ -191,6 +192,16 @@ export class Accumulator {
     queue.batches.unshift(...batches);
     for (const { bytes } of batches) this.bytes += bytes;
     if (queue.batches.length > 0) this.active.add(queue);
+  }
+
+  /** Lets single records join a packed batch. Otherwise records of mixed sizes would need twice as many requests. */
+  private unpack(batch: Batch): void {
+    const packed = packedOf(batch);
+    if (packed === undefined) return;
+    batch.records = [...packed.unpack()];
+    batch.records[0]!.traceparent ??= packed.traceparent;
+    const bytes = batch.records.reduce((sum, record) => sum + record.bytes, 0);
+    this.grow(batch, bytes - batch.bytes);
   }
 
   private queue(topic: string, partition: number): PartitionQueue {

@@ -1,5 +1,5 @@
 // The producer. A record waits for its topic's metadata (`accept`), then for room in the buffer (`admit`), and is then added to
-// a batch of its partition (`place`), which `Sender` sends. Small records from `enqueue` take a shortcut, and are encoded
+// a batch of its partition (`place`), which `Sender` sends. Small records without a trace take a shortcut, and are encoded
 // directly into their batch (`pack`).
 import { KafkaError, partitionOfKey, timerMs } from "@moldau/base";
 import { compressionId } from "@moldau/compression";
@@ -15,7 +15,7 @@ import type {
   RecordToSend,
 } from "../api";
 import { trailingOptionsError } from "../check-options";
-import { activeTraceparent } from "../opentelemetry";
+import { activeTraceparent, isTracingEnabled } from "../opentelemetry";
 import { closedError, KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
 import { mayTopicAppear, timedOut } from "../retry";
@@ -26,10 +26,18 @@ import { BatchMemory } from "./batch-memory";
 import { ForwardedTraces } from "./forwarded-traces";
 import { deduplicationProblem, isDeduplicated } from "./job-id";
 import { Outstanding } from "./outstanding";
-import { isPlain, type PackedLedger, PackedRecords, partitionOfPlainKey, type PlainRecord } from "./packed-records";
+import {
+  asPlain,
+  isPlain,
+  type PackedLedger,
+  PackedRecords,
+  partitionOfPlainKey,
+  type PlainRecord,
+} from "./packed-records";
 import { mayShareBatch } from "./pending-record";
 import { ProducerRecord, type RecordLedger } from "./producer-record";
 import { checkFields, type ReadRecord, readRecord, severalOf } from "./read-record";
+import { type SendEnd, SendListener } from "./send-listener";
 import { Sender, type SenderTransaction } from "./sender";
 import { StickyPartition } from "./sticky-partition";
 
@@ -156,38 +164,49 @@ export class BufferedProducer implements Producer, ProducerQueue {
     return records === undefined ? this.sendOne(given as RecordToSend) : this.sendAll(records);
   }
 
-  async sendAll(records: readonly RecordToSend[], trailing?: unknown): Promise<RecordPlace[]> {
-    const error = trailingOptionsError("send", trailing);
-    if (error) throw error;
-    // Waits for all, so that no failure of another record stays unhandled.
-    const ends = await Promise.allSettled(records.map((record) => this.sendOne(record)));
-    return ends.map((end) => {
-      if (end.status === "rejected") throw end.reason as Error;
-      return end.value;
+  sendAll(records: readonly RecordToSend[], trailing?: unknown): Promise<RecordPlace[]> {
+    return new Promise((resolve, reject) => {
+      const error = trailingOptionsError("send", trailing);
+      if (error) throw error;
+      if (records.length === 0) return resolve([]);
+      const places = new Array<RecordPlace>(records.length);
+      let pending = records.length;
+      let first: { index: number; error: Error } | undefined;
+      const end: SendEnd = (index, at, error) => {
+        if (at) places[index] = at;
+        else if (first === undefined || index < first.index) first = { index, error: error! };
+        if (--pending > 0) return;
+        if (first) reject(first.error);
+        else resolve(places);
+      };
+      const isTraced = isTracingEnabled();
+      for (let index = 0; index < places.length; index++) this.submit(records[index]!, index, end, isTraced);
     });
   }
 
   private sendOne(record: RecordToSend): Promise<RecordPlace> {
-    if (this.closed !== undefined) return Promise.reject(closedError());
     return new Promise((resolve, reject) => {
-      if (typeof record === "object") checkFields(record);
-      const read = readRecord(record, this.memory);
-      const span = SendSpan.open(read.topic, read.draft.headers);
-      if (span?.traceparent !== undefined) read.draft.headers = withTrace(read.draft.headers, span.traceparent);
-      const listener: DeliveryListener = {
-        onAcknowledged: (at) => {
-          span?.sent(at);
-          resolve(at);
-        },
-        onFailed: (error) => {
-          span?.failed(error);
-          this.transaction?.recordFailed(error);
-          // The transaction's own error says what to do.
-          reject(this.transaction?.terminalError ?? error);
-        },
-      };
-      this.accept(read, listener, span?.traceparent ?? this.traceparent());
+      const end: SendEnd = (_, at, error) => (at ? resolve(at) : reject(error!));
+      this.submit(record, 0, end, isTracingEnabled());
     });
+  }
+
+  /** Calls `end` exactly once, also for an invalid record. */
+  private submit(record: RecordToSend, index: number, end: SendEnd, isTraced: boolean): void {
+    try {
+      if (this.closed !== undefined) throw closedError();
+      if (typeof record === "object") checkFields(record);
+      const listener = new SendListener(index, end, this.transaction);
+      const traceparent = this.traceparent();
+      const plain = isTraced || traceparent !== undefined ? undefined : asPlain(record);
+      if (plain && this.pack(plain, listener)) return;
+      const read = readRecord(record, this.memory);
+      const span = (listener.span = isTraced ? SendSpan.open(read.topic, read.draft.headers) : undefined);
+      if (span?.traceparent !== undefined) read.draft.headers = withTrace(read.draft.headers, span.traceparent);
+      this.accept(read, listener, span?.traceparent ?? traceparent);
+    } catch (error) {
+      end(index, undefined, error as Error);
+    }
   }
 
   enqueue(record: RecordToSend, listener: DeliveryListener): void {

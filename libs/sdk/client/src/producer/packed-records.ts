@@ -1,4 +1,4 @@
-// Records of `enqueue` are written into their batch at once. As objects, they would live until their acknowledgment, and the garbage
+// Small records are written into their batch at once. As objects, they would live until their acknowledgment, and the garbage
 // collector would spend more time on copying them than the producer spends on sending them.
 
 // `Buffer` is imported because the global is a getter, which would be called for each record.
@@ -56,6 +56,17 @@ export function isPlain(record: unknown): record is PlainRecord {
   if (!Number.isInteger(timestampMs) || timestampMs < 0 || timestampMs >= TIMESTAMP_MAX) return false;
   if (partition !== undefined && !Number.isInteger(partition)) return false;
   return isShort(key) && isShort(value) && Array.isArray(headers) && headers.every(isPlainHeader);
+}
+
+const NO_HEADERS: readonly Header[] = [];
+
+/** Returns the record with its defaults, or undefined if it needs a conversion. */
+export function asPlain(record: RecordToSend): PlainRecord | undefined {
+  if (typeof record !== "object" || record === null || "timestamp" in record) return undefined;
+  const { topic, partition, timestampMs = Date.now(), key = null, value, headers = NO_HEADERS } = record;
+  const { delayMs, jobId, deduplicationMs } = record;
+  const plain = { topic, partition, timestampMs, key, value, headers, delayMs, jobId, deduplicationMs };
+  return isPlain(plain) ? plain : undefined;
 }
 
 function isPlainHeader(header: Header | null | undefined): boolean {
