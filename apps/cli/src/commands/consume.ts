@@ -16,7 +16,7 @@ import { consumeLoop, type ConsumeRun } from "../records/consume-loop";
 import { compileFormat, formatVerbs, type RecordFormat } from "../records/format-record";
 import { withTopic } from "../nearest";
 import { startProgress } from "../terminal/progress";
-import { jsonFormat, writeRecords, yamlFormat } from "../records/record-writer";
+import { jsonFormat, recordWriter, yamlFormat } from "../records/record-writer";
 import { jsonDecoder, type SchemaFlags } from "../schemas/json-records";
 import { notBeforeLogStart, parseStart, startOffset, type Start } from "../records/start-offset";
 
@@ -91,7 +91,7 @@ function verbsText(): string {
 async function run(session: Session, topic: string, options: Options): Promise<void> {
   const { terminal } = session;
   const start = parseStart(options.offset);
-  const format = await formatOf(session, options);
+  const write = recordWriter(terminal.output, await formatOf(session, options));
   const partitions = options.partition && parsePartitions(options.partition);
   if (options.group === undefined && options.groupProtocol !== "classic") throw usageError("--group-protocol needs -g");
   if (options.group !== undefined) checkGroupOptions(start, partitions);
@@ -139,7 +139,7 @@ async function run(session: Session, topic: string, options: Options): Promise<v
     try {
       const { ended } = await consumeLoop({
         consumer,
-        write: async (records) => writeRecords(terminal.output, decode ? await decode(records) : records, format),
+        write: decode ? async (records) => write(await decode(records)) : write,
         count: options.count,
         end: endOf(options, readPlan),
         commitIntervalMs: options.group === undefined ? undefined : 1000,

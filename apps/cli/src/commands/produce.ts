@@ -9,7 +9,7 @@ import {
   plural,
   registryOption,
   type Session,
-  splitLines,
+  splitChunks,
   usageError,
   wholeNumber,
 } from "@moldau/admin-kit";
@@ -90,7 +90,8 @@ async function run(session: Session, topic: string, options: Options): Promise<v
   // Windows begins a text file with a byte order mark, and ends its lines with CR LF.
   const isText = options.delimiter === undefined || options.schema !== undefined;
   const keyDelimiter = options.keyDelimiter === undefined ? undefined : nonEmpty("-K", options.keyDelimiter);
-  const key = options.key === undefined ? undefined : Buffer.from(options.key);
+  const fixedKey = options.key === undefined ? undefined : Buffer.from(options.key);
+  const lineOptions = { keyDelimiter, key: fixedKey, emptyIsNull: options.emptyIsNull };
   const headers = (options.header ?? []).map(parseHeader);
   // This is rpk's syntax, but a header's name may also contain a colon.
   for (const { name } of headers.filter((header) => header.value === null && header.name.includes(":"))) {
@@ -145,16 +146,14 @@ async function run(session: Session, topic: string, options: Options): Promise<v
     await transactions?.begin();
     const input = untilAborted(terminal.input.chunks(), interrupted);
     outcome = await produceLines({
-      lines: splitLines(isText ? asUtf8(input) : input, delimiter, { interrupted }),
+      lines: splitChunks(isText ? asUtf8(input) : input, delimiter, { interrupted }),
       isText,
       skipsEmpty: options.schema !== undefined && !options.emptyIsNull,
-      recordOf: (line) => ({
-        topic,
-        partition: options.partition,
-        headers,
-        ...keyAndValue(line, { keyDelimiter, key, emptyIsNull: options.emptyIsNull }),
-      }),
-      send: encode ? async (record) => producer.send(encode(record)) : (record) => producer.send(record),
+      enqueue(line, listener) {
+        const { key, value } = keyAndValue(line, lineOptions);
+        const record = { topic, partition: options.partition, timestampMs: Date.now(), key, value, headers };
+        producer.enqueue(encode ? encode(record) : record, listener);
+      },
       flush: () => producer.flush(),
       count: options.count,
       batch: transactions && { records: options.batch ?? Infinity, end: (soFar) => transactions.next(soFar) },

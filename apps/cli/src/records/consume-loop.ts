@@ -57,7 +57,7 @@ export async function consumeLoop(run: ConsumeRun): Promise<{ records: number; e
     if (run.interrupted.aborted) return { records, ended: "interrupted" };
     const left = count - records;
     const polled = await consumer.poll(pollMs, Number.isFinite(left) ? left : undefined);
-    const wanted = end.kind === "offsets" ? polled.filter((record) => isBefore(record, end.ends)) : polled;
+    const wanted = end.kind === "offsets" ? before(polled, end.ends) : polled;
     if (wanted.length > 0) {
       await run.write(wanted);
       if (run.gone.aborted) return { records, ended: "reader-gone" };
@@ -85,8 +85,17 @@ function endOf(at: { topic: string; partition: number; highWatermark: number }, 
   return end.kind === "offsets" ? (end.ends.get(partitionName(at)) ?? 0) : at.highWatermark;
 }
 
-function isBefore(record: IncomingRecord, ends: ReadonlyMap<string, number>): boolean {
-  return record.offset < (ends.get(partitionName(record)) ?? 0);
+/** A poll returns long runs of one partition, so the end is looked up only where the partition changes. */
+function before(records: readonly IncomingRecord[], ends: ReadonlyMap<string, number>): IncomingRecord[] {
+  let first: IncomingRecord | undefined;
+  let endOffset = 0;
+  return records.filter((record) => {
+    if (record.partition !== first?.partition || record.topic !== first.topic) {
+      first = record;
+      endOffset = ends.get(partitionName(record)) ?? 0;
+    }
+    return record.offset < endOffset;
+  });
 }
 
 function reachedEnd(run: ConsumeRun, polled: number): boolean {

@@ -1,5 +1,6 @@
 import type { IncomingRecord } from "@moldau/client";
 import { compileFormat, type FormatOptions } from "./format-record";
+import { OutputBytes } from "./output-bytes";
 
 const record: IncomingRecord = {
   topic: "orders",
@@ -12,9 +13,9 @@ const record: IncomingRecord = {
 };
 
 function print(format: string, change: Partial<IncomingRecord> = {}, options?: FormatOptions): Buffer {
-  const out: Uint8Array[] = [];
+  const out = new OutputBytes();
   compileFormat(format, options)({ ...record, ...change }, out);
-  return Buffer.concat(out);
+  return Buffer.from(out.take());
 }
 
 const text = (...args: Parameters<typeof print>): string => print(...args).toString();

@@ -2,9 +2,10 @@
 import type { IncomingRecord } from "@moldau/client";
 import { usageError } from "@moldau/admin-kit";
 import { unescape } from "./escapes";
+import type { OutputBytes } from "./output-bytes";
 
-/** Appends the output for one record, in pieces that may be views of the record. */
-export type RecordFormat = (record: IncomingRecord, out: Uint8Array[]) => void;
+/** Appends the output for one record. */
+export type RecordFormat = (record: IncomingRecord, out: OutputBytes) => void;
 
 export interface FormatOptions {
   /** Printed for null keys and values; kcat's -Z uses "NULL", for empty ones as well. Null headers always print it. */
@@ -33,44 +34,41 @@ const lengthOf = (bytes: Uint8Array | null): number => (bytes ? bytes.length : -
 export function compileFormat(format: string, options: FormatOptions = {}): RecordFormat {
   const nullBytes = Buffer.from(options.nullText ?? "");
   const steps: RecordFormat[] = [];
-  const text = (of: (record: IncomingRecord) => string | number): void => {
-    steps.push((record, out) => out.push(Buffer.from(String(of(record)))));
-  };
   for (const token of format.match(/%.|%$|[^%]+/gsu) ?? []) {
     switch (token) {
       case "%s":
-        steps.push((record, out) => out.push(record.value ?? nullBytes));
+        steps.push((record, out) => out.bytes(record.value ?? nullBytes));
         break;
       case "%S":
-        text((record) => lengthOf(record.value));
+        steps.push((record, out) => out.integer(lengthOf(record.value)));
         break;
       case "%R":
         steps.push((record, out) => {
           const length = Buffer.alloc(4);
           length.writeInt32BE(lengthOf(record.value));
-          out.push(length);
+          out.bytes(length);
         });
         break;
       case "%k":
-        steps.push((record, out) => out.push(record.key ?? nullBytes));
+        steps.push((record, out) => out.bytes(record.key ?? nullBytes));
         break;
       case "%K":
-        text((record) => lengthOf(record.key));
+        steps.push((record, out) => out.integer(lengthOf(record.key)));
         break;
       case "%T":
-        text((record) => record.timestampMs);
+        steps.push((record, out) => out.integer(record.timestampMs));
         break;
       case "%h":
-        steps.push(pushHeaders);
+        steps.push(writeHeaders);
         break;
       case "%t":
-        text((record) => record.topic);
+        steps.push((record, out) => out.text(record.topic));
         break;
       case "%p":
-        text((record) => record.partition);
+        steps.push((record, out) => out.integer(record.partition));
         break;
       case "%o":
-        text((record) => record.offset);
+        steps.push((record, out) => out.integer(record.offset));
         break;
       case "%%":
         steps.push(constant(Buffer.from("%")));
@@ -91,15 +89,16 @@ export function compileFormat(format: string, options: FormatOptions = {}): Reco
 }
 
 function constant(bytes: Uint8Array): RecordFormat {
-  return (_record, out) => out.push(bytes);
+  return (_record, out) => out.bytes(bytes);
 }
 
 const comma = Buffer.from(",");
 const nullHeader = Buffer.from("NULL");
 
-function pushHeaders(record: IncomingRecord, out: Uint8Array[]): void {
+function writeHeaders(record: IncomingRecord, out: OutputBytes): void {
   record.headers.forEach(({ name, value }, index) => {
-    if (index > 0) out.push(comma);
-    out.push(Buffer.from(`${name}=`), value ?? nullHeader);
+    if (index > 0) out.bytes(comma);
+    out.text(`${name}=`);
+    out.bytes(value ?? nullHeader);
   });
 }

@@ -1,15 +1,20 @@
+import { splitChunks } from "@moldau/admin-kit";
 import { KafkaError } from "@moldau/base";
-import type { OutgoingRecord } from "@moldau/client";
-import { keyAndValue, produceLines, untilAborted } from "./produce-lines";
+import { keyAndValue, produceLines, type ProduceRun, untilAborted } from "./produce-lines";
 import { FakeClientError } from "../testing/fake-errors";
 
-async function* linesOf(...lines: string[]): AsyncGenerator<Uint8Array> {
-  for (const line of lines) yield Buffer.from(line);
+async function* linesOf(...lines: string[]): AsyncGenerator<Uint8Array[]> {
+  yield lines.map((line) => Buffer.from(line));
 }
 
-const recordOf = (line: Uint8Array): OutgoingRecord => ({ topic: "t", value: line });
+const sending =
+  (send: (line: string) => Promise<void>): ProduceRun["enqueue"] =>
+  (line, listener) =>
+    void send(Buffer.from(line).toString()).then(
+      () => listener.onAcknowledged({ partition: 0, offset: 0 }, "t"),
+      (error) => listener.onFailed(error, "t"),
+    );
 const flush = (): Promise<void> => Promise.resolve();
-const textOf = (record: OutgoingRecord): string => Buffer.from(record.value as Uint8Array).toString();
 
 function pair(line: string, options: Parameters<typeof keyAndValue>[1]): [string | null, string | null] {
   const { key, value } = keyAndValue(Buffer.from(line), options);
@@ -34,13 +39,12 @@ it("splits key and value like kcat", () => {
 it("stops reading at the limit of pending records, and continues with acknowledgements", async () => {
   const waiting: (() => void)[] = [];
   let read = 0;
-  async function* counted(): AsyncGenerator<Uint8Array> {
-    for (; read < 10; read++) yield Buffer.from(String(read));
+  async function* counted(): AsyncGenerator<Uint8Array[]> {
+    for (; read < 10; read += 5) yield Array.from({ length: 5 }, (_, i) => Buffer.from(String(read + i)));
   }
   const running = produceLines({
     lines: counted(),
-    recordOf,
-    send: () => new Promise<void>((resolve) => waiting.push(resolve)),
+    enqueue: sending(() => new Promise<void>((resolve) => waiting.push(resolve))),
     flush,
     inFlightRecordsMax: 3,
   });
@@ -64,8 +68,7 @@ it("limits pending bytes as well", async () => {
   const sent: string[] = [];
   const running = produceLines({
     lines: linesOf("x".repeat(1000), "y", "z"),
-    recordOf,
-    send: async (record) => void sent.push(textOf(record)[0]!),
+    enqueue: sending(async (line) => void sent.push(line[0]!)),
     flush,
     inFlightBytesMax: 500,
   });
@@ -76,10 +79,9 @@ it("limits pending bytes as well", async () => {
 it("continues after an invalid record, and reports the first one", async () => {
   const outcome = await produceLines({
     lines: linesOf("a", "big", "b", "big", "c"),
-    recordOf,
-    send: async (record) => {
-      if (textOf(record) === "big") throw new FakeClientError(KafkaError.MESSAGE_TOO_LARGE, "record too large");
-    },
+    enqueue: sending(async (line) => {
+      if (line === "big") throw new FakeClientError(KafkaError.MESSAGE_TOO_LARGE, "record too large");
+    }),
     flush,
   });
   expect(outcome).toEqual({
@@ -95,13 +97,12 @@ it("continues after an invalid record, and reports the first one", async () => {
 
 it("stops reading after an error of the cluster", async () => {
   let read = 0;
-  async function* endless(): AsyncGenerator<Uint8Array> {
-    for (;;) yield Buffer.from(String(read++));
+  async function* endless(): AsyncGenerator<Uint8Array[]> {
+    for (;;) yield [Buffer.from(String(read++))];
   }
   const outcome = await produceLines({
     lines: endless(),
-    recordOf,
-    send: () => Promise.reject(new FakeClientError(KafkaError.NOT_ENOUGH_REPLICAS)),
+    enqueue: sending(() => Promise.reject(new FakeClientError(KafkaError.NOT_ENOUGH_REPLICAS))),
     flush,
     inFlightRecordsMax: 5,
   });
@@ -112,23 +113,24 @@ it("stops reading after an error of the cluster", async () => {
 });
 
 it("counts the records sent before the input failed, then rejects", async () => {
-  async function* breaking(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from("a");
+  async function* breaking(): AsyncGenerator<Uint8Array[]> {
+    yield [Buffer.from("a")];
     throw new Error("input broke");
   }
   let sent = 0;
-  const send = async (): Promise<void> => void sent++;
-  await expect(produceLines({ lines: breaking(), recordOf, send, flush })).rejects.toThrow("input broke");
+  const enqueue = sending(async () => void sent++);
+  await expect(produceLines({ lines: breaking(), enqueue, flush })).rejects.toThrow("input broke");
   expect(sent).toBe(1);
 });
 
 it("an interruption ends endless input", async () => {
   const interruption = new AbortController();
   async function* silent(): AsyncGenerator<Uint8Array> {
-    yield Buffer.from("a");
+    yield Buffer.from("a\n");
     await new Promise(() => undefined);
   }
-  const outcome = produceLines({ lines: untilAborted(silent(), interruption.signal), recordOf, send: flush, flush });
+  const lines = splitChunks(untilAborted(silent(), interruption.signal), Buffer.from("\n"));
+  const outcome = produceLines({ lines, enqueue: sending(flush), flush });
   setImmediate(() => interruption.abort());
   expect(await outcome).toMatchObject({ acknowledged: 1, failed: 0 });
 });

@@ -1,6 +1,6 @@
 // Sends lines of input to a topic: reads no faster than the cluster acknowledges, and needs little memory.
 import { KafkaError } from "@moldau/base";
-import type { OutgoingRecord } from "@moldau/client";
+import type { DeliveryListener, OutgoingRecord } from "@moldau/client";
 import { describeError, hasCode } from "@moldau/admin-kit";
 
 export interface LineOptions {
@@ -14,14 +14,18 @@ export interface LineOptions {
 
 /** Key and value of a line, as views of it. Source: kcat -K, -k and -Z. Unlike kcat, an empty line is an empty record. */
 export function keyAndValue(line: Uint8Array, options: LineOptions): Pick<OutgoingRecord, "key" | "value"> {
-  const bytes = Buffer.from(line.buffer, line.byteOffset, line.byteLength);
-  const orNull = (part: Uint8Array): Uint8Array | null => (options.emptyIsNull && part.length === 0 ? null : part);
-  const at = options.keyDelimiter ? bytes.indexOf(options.keyDelimiter) : -1;
-  if (!options.keyDelimiter || at < 0) return { key: options.key ?? null, value: orNull(bytes) };
+  const { keyDelimiter, key = null, emptyIsNull } = options;
+  const at = keyDelimiter ? indexOf(line, keyDelimiter) : -1;
+  if (at < 0) return { key, value: emptyIsNull && line.length === 0 ? null : line };
+  const start = at + keyDelimiter!.length;
   return {
-    key: orNull(bytes.subarray(0, at)) ?? options.key ?? null,
-    value: orNull(bytes.subarray(at + options.keyDelimiter.length)),
+    key: emptyIsNull && at === 0 ? key : line.subarray(0, at),
+    value: emptyIsNull && start === line.length ? null : line.subarray(start),
   };
+}
+
+function indexOf(line: Uint8Array, delimiter: Uint8Array): number {
+  return delimiter.length === 1 ? line.indexOf(delimiter[0]!) : Buffer.prototype.indexOf.call(line, delimiter);
 }
 
 export interface ProduceOutcome {
@@ -34,19 +38,20 @@ export interface ProduceOutcome {
 }
 
 export interface ProduceRun {
-  lines: AsyncIterable<Uint8Array>;
+  /** The lines of each chunk of the input. */
+  lines: AsyncIterable<readonly Uint8Array[]>;
   /** A carriage return at the end of a line, and a byte order mark at its start, are not part of it. */
   isText?: boolean;
   skipsEmpty?: boolean;
-  recordOf(line: Uint8Array): OutgoingRecord;
-  send(record: OutgoingRecord): Promise<unknown>;
+  /** Sends the record of a line. An exception counts as its failure. */
+  enqueue(line: Uint8Array, listener: DeliveryListener): void;
   flush(): Promise<void>;
   /** Stop after this many records. */
   count?: number;
   /** Records per transaction: after so many, once all are acknowledged, `end` is awaited. A failed record ends reading. */
   batch?: { records: number; end(soFar: ProduceOutcome): Promise<void> };
   /**
-   * Limits for pending records; reading pauses above them. The client's buffer limits bytes only, and the promises of small
+   * Limits for pending records; reading pauses above them. The client's buffer limits bytes only, and the listeners of small
    * records need more memory than the records.
    */
   inFlightBytesMax?: number;
@@ -71,7 +76,7 @@ const recordFailures = [
 /** A later line has a byte order mark if files were concatenated. */
 function withoutMarks(line: Uint8Array): Uint8Array {
   const start = line[0] === 0xef && line[1] === 0xbb && line[2] === 0xbf ? 3 : 0;
-  const end = line.at(-1) === CARRIAGE_RETURN ? line.length - 1 : line.length;
+  const end = line[line.length - 1] === CARRIAGE_RETURN ? line.length - 1 : line.length;
   return end - start === line.length ? line : line.subarray(start, end);
 }
 
@@ -84,9 +89,9 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
   let stopped = false;
   let wake: (() => void) | undefined;
   const isFull = (): boolean => inFlightRecords >= inFlightRecordsMax || inFlightBytes >= inFlightBytesMax;
-  const settled = (size: number): void => {
+  const settled = (lineBytes: number): void => {
     inFlightRecords--;
-    inFlightBytes -= size;
+    inFlightBytes -= lineBytes + RECORD_OVERHEAD_BYTES;
     if (wake === undefined) return;
     if (stopped || !isFull() || inFlightRecords === 0) wake();
   };
@@ -95,50 +100,63 @@ export async function produceLines(run: ProduceRun): Promise<ProduceOutcome> {
     wake = undefined;
   };
 
+  /** It is a class so that a record costs no closures. */
+  class PendingLine implements DeliveryListener {
+    constructor(
+      readonly number: number,
+      readonly bytes: number,
+    ) {}
+
+    onAcknowledged(): void {
+      outcome.acknowledged++;
+      outcome.bytes += this.bytes;
+      settled(this.bytes);
+    }
+
+    onFailed(error: unknown): void {
+      outcome.failed++;
+      if (!outcome.failure || this.number < outcome.failure.line)
+        outcome.failure = { line: this.number, reason: describeError(error) };
+      if (run.batch !== undefined || !hasCode(error, ...recordFailures)) stopped = true;
+      settled(this.bytes);
+    }
+  }
+
   let read = 0;
   let sent = 0;
   let inputBytes = 0;
   let readFailure: { error: unknown } | undefined;
   try {
-    for await (const whole of count > 0 ? run.lines : []) {
-      const lineNumber = ++read;
-      const line = run.isText ? withoutMarks(whole) : whole;
-      if (run.skipsEmpty && line.length === 0) continue;
-      sent++;
-      const record = run.recordOf(line);
-      const size = line.length + RECORD_OVERHEAD_BYTES;
-      inFlightRecords++;
-      inFlightBytes += size;
-      run.send(record).then(
-        () => {
-          outcome.acknowledged++;
-          outcome.bytes += line.length;
-          settled(size);
-        },
-        (error: unknown) => {
-          outcome.failed++;
-          if (!outcome.failure || lineNumber < outcome.failure.line) {
-            outcome.failure = { line: lineNumber, reason: describeError(error) };
-          }
-          if (run.batch !== undefined || !hasCode(error, ...recordFailures)) stopped = true;
-          settled(size);
-        },
-      );
-      inputBytes += line.length + 1;
-      if (sent % PROGRESS_RECORDS === 0) run.onProgress?.(sent, inputBytes);
-      while (isFull() && !stopped) await nextWake();
-      if (run.batch !== undefined && sent % run.batch.records === 0) {
-        await run.flush().catch(() => undefined);
-        while (inFlightRecords > 0) await nextWake();
-        if (!stopped) await run.batch.end(outcome);
+    reading: for await (const lines of count > 0 ? run.lines : []) {
+      for (const whole of lines) {
+        read++;
+        const line = run.isText ? withoutMarks(whole) : whole;
+        if (run.skipsEmpty && line.length === 0) continue;
+        sent++;
+        inFlightRecords++;
+        inFlightBytes += line.length + RECORD_OVERHEAD_BYTES;
+        const pending = new PendingLine(read, line.length);
+        try {
+          run.enqueue(line, pending);
+        } catch (error) {
+          pending.onFailed(error);
+        }
+        inputBytes += line.length + 1;
+        if (sent % PROGRESS_RECORDS === 0) run.onProgress?.(sent, inputBytes);
+        while (isFull() && !stopped) await nextWake();
+        if (run.batch !== undefined && sent % run.batch.records === 0) {
+          await run.flush().catch(() => undefined);
+          while (inFlightRecords > 0) await nextWake();
+          if (!stopped) await run.batch.end(outcome);
+        }
+        if (stopped || sent >= count) break reading;
       }
-      if (stopped || sent >= count) break;
     }
   } catch (error) {
     // Records sent before that are still counted.
     readFailure = { error };
   }
-  // Each record's failure is handled by its own send.
+  // Each record's failure is reported to its own listener.
   await run.flush().catch(() => undefined);
   while (inFlightRecords > 0) await nextWake();
   if (readFailure) throw readFailure.error;

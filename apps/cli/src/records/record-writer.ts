@@ -1,38 +1,31 @@
 import type { IncomingRecord } from "@moldau/client";
 import type { Output } from "@moldau/admin-kit";
-import type { RecordFormat } from "./format-record";
 import { envelopeOf } from "@moldau/inspect";
+import type { RecordFormat } from "./format-record";
+import { CHUNK_BYTES, OutputBytes } from "./output-bytes";
 
-/** Output is collected into chunks of this size: few system calls, little memory. */
-const chunkBytes = 256 << 10;
-
-/** Writes records in a format, in chunks, no faster than the output takes them. */
-export async function writeRecords(
+/** Returns a function that writes records in a format, in chunks, no faster than the output takes them. */
+export function recordWriter(
   output: Output,
-  records: readonly IncomingRecord[],
   format: RecordFormat,
-): Promise<void> {
-  let pieces: Uint8Array[] = [];
-  let held = 0;
-  let counted = 0;
-  for (const record of records) {
-    format(record, pieces);
-    for (; counted < pieces.length; counted++) held += pieces[counted]!.length;
-    if (held < chunkBytes) continue;
-    await output.write(Buffer.concat(pieces));
-    if (output.gone.aborted) return;
-    [pieces, held, counted] = [[], 0, 0];
-  }
-  if (held > 0) await output.write(Buffer.concat(pieces));
+): (records: readonly IncomingRecord[]) => Promise<void> {
+  const out = new OutputBytes();
+  return async (records) => {
+    for (const record of records) {
+      format(record, out);
+      if (out.length < CHUNK_BYTES) continue;
+      await output.write(out.take());
+      if (output.gone.aborted) return;
+    }
+    if (out.length > 0) await output.write(out.take());
+  };
 }
 
 /** One JSON object per line. */
-export const jsonFormat: RecordFormat = (record, out) => {
-  out.push(Buffer.from(`${JSON.stringify(envelopeOf(record))}\n`));
-};
+export const jsonFormat: RecordFormat = (record, out) => out.text(`${JSON.stringify(envelopeOf(record))}\n`);
 
 /** One YAML document per record. */
 export async function yamlFormat(): Promise<RecordFormat> {
   const { stringify } = await import("yaml");
-  return (record, out) => out.push(Buffer.from(`---\n${stringify(envelopeOf(record))}`));
+  return (record, out) => out.text(`---\n${stringify(envelopeOf(record))}`);
 }

@@ -1,5 +1,5 @@
 // A cluster in memory behind the client's interface: enough behaviour for the commands' specs, without network and timers.
-import type { OutgoingRecord, Producer, RecordSink } from "@moldau/client";
+import type { OutgoingRecord, Producer, ProducerQueue, RecordSink } from "@moldau/client";
 import type { Client } from "@moldau/admin-kit";
 import { FakeAdmins } from "./fake-admins";
 import { FakeClusterState } from "./fake-cluster-state";
@@ -15,7 +15,7 @@ export class FakeCluster extends FakeClusterState {
       createProducer: (options) => {
         this.producers.push(options);
         return {
-          send: oneByOne(async (record) => {
+          ...sending(async (record) => {
             this.produced.push(record);
             await this.onSend(record);
             return this.append(record);
@@ -38,7 +38,7 @@ export class FakeCluster extends FakeClusterState {
         return {
           initTransactions: () => Promise.resolve(),
           beginTransaction: () => Promise.resolve(),
-          send: oneByOne(async (record) => {
+          ...sending(async (record) => {
             this.produced.push(record);
             await this.onSend(record);
             open.push(record);
@@ -66,6 +66,17 @@ export class FakeCluster extends FakeClusterState {
 }
 
 /** The commands send no lists. */
-function oneByOne(send: RecordSink["send"]): Producer["send"] {
-  return send as Producer["send"];
+function sending(send: RecordSink["send"]): Pick<Producer, "send"> & ProducerQueue {
+  return {
+    send: send as Producer["send"],
+    enqueue: (record, listener) =>
+      void send(record as OutgoingRecord).then(
+        (at) => listener.onAcknowledged(at, record.topic),
+        (error: Error) => listener.onFailed(error, record.topic),
+      ),
+    guard: notFaked,
+    identifyWith: notFaked,
+    pendingBytes: 0,
+    partitionCount: notFaked,
+  };
 }

@@ -8,12 +8,19 @@ export const lineBytesMax = 104_857_600;
  * views of the chunks where possible. Memory: one chunk and one piece. If the input was interrupted, an incomplete last piece is
  * dropped: half a line is not a record.
  */
-export async function* splitLines(
+export async function* splitLines(...given: Parameters<typeof splitChunks>): AsyncGenerator<Uint8Array> {
+  for await (const lines of splitChunks(...given)) yield* lines;
+}
+
+/** Works like `splitLines`, but yields the lines of a chunk together, which saves a promise for each line. */
+export async function* splitChunks(
   chunks: AsyncIterable<Uint8Array>,
   delimiter: Uint8Array,
   options: { maxBytes?: number; interrupted?: AbortSignal } = {},
-): AsyncGenerator<Uint8Array> {
+): AsyncGenerator<Uint8Array[]> {
   const { maxBytes = lineBytesMax } = options;
+  // The search for a single byte is faster if it is given as a number.
+  const sought = delimiter.length === 1 ? delimiter[0]! : delimiter;
   // A delimiter may span two chunks: everything after the last complete one is carried over and joined once.
   let carried: Buffer[] = [];
   let carriedBytes = 0;
@@ -27,16 +34,16 @@ export async function* splitLines(
       carriedBytes = tail.length - overlap;
       chunk = Buffer.concat([tail.subarray(tail.length - overlap), chunk]);
     }
+    const lines: Uint8Array[] = [];
     let from = 0;
-    for (;;) {
-      const end = chunk.indexOf(delimiter, from);
-      if (end < 0) break;
-      const piece = chunk.subarray(from, end);
-      yield carriedBytes > 0 ? Buffer.concat([...carried, piece]) : piece;
+    for (let end; (end = chunk.indexOf(sought, from)) >= 0; from = end + delimiter.length)
+      lines.push(chunk.subarray(from, end));
+    if (lines.length > 0) {
+      if (carriedBytes > 0) lines[0] = Buffer.concat([...carried, lines[0]!]);
       carried = [];
       carriedBytes = 0;
-      number++;
-      from = end + delimiter.length;
+      number += lines.length;
+      yield lines;
     }
     if (from < chunk.length) {
       carried.push(chunk.subarray(from));
@@ -48,5 +55,5 @@ export async function* splitLines(
       );
     }
   }
-  if (carriedBytes > 0 && !options.interrupted?.aborted) yield Buffer.concat(carried);
+  if (carriedBytes > 0 && !options.interrupted?.aborted) yield [Buffer.concat(carried)];
 }

@@ -3,16 +3,16 @@
 import type {
   CreateAdmin,
   CreateConsumer,
-  CreateProducer,
-  CreateTransactionalProducer,
+  createProducer,
+  createTransactionalProducer,
   createShareConsumer,
   examineConnections,
 } from "@moldau/client";
 
 export interface Client {
   createAdmin: CreateAdmin;
-  createProducer: CreateProducer;
-  createTransactionalProducer: CreateTransactionalProducer;
+  createProducer: typeof createProducer;
+  createTransactionalProducer: typeof createTransactionalProducer;
   createConsumer: CreateConsumer;
   createShareConsumer: typeof createShareConsumer;
   examineConnections: typeof examineConnections;
