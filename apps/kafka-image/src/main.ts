@@ -7,10 +7,10 @@ import { runMoldau } from "./start/run-moldau";
 const name = basename(process.argv[1]!).replace(/\.sh$/, "");
 const args = process.argv.slice(2);
 
-/** Resolves with the exit status if the command is over, and with nothing if the process is to end by itself. */
-async function run(): Promise<number | void> {
+async function run(): Promise<void> {
   switch (name) {
     case "launch":
+    case "start":
     case "server": {
       const service = serviceOf(process.env);
       if (service === "broker") return (await import("./start/start-broker.js")).startBroker(args);
@@ -22,17 +22,26 @@ async function run(): Promise<number | void> {
       return (await import("./start/start-service.js")).startService("registry", args[0]);
     case "kafka-rest-start":
       return (await import("./start/start-service.js")).startService("rest", args[0]);
+    case "connect-distributed":
+      return (await import("./start/start-service.js")).startService("connect", args[0]);
+    case "ksql-server-start":
+    case "ksqldb-server":
+      return (await import("./start/start-service.js")).startService("sql", args[0]);
+    case "ksql":
+    case "ksqldb-cli":
+      return (await import("./commands/ksql.js")).ksql(args);
+    case "confluent-hub":
+      return (await import("./commands/confluent-hub.js")).confluentHub(args);
+    case "watch-topic":
+    case "create-topic":
+    case "list-topics":
+      return (await import("./commands/debezium-tool.js")).debeziumTool(name, args);
     case "healthcheck":
       return (await import("./commands/health-check.js")).healthCheck();
     case "cub":
     case "dub":
     case "ub":
       return (await import("./commands/utility-belt.js")).utilityBelt(name, args);
-    case "nc":
-      return (await import("./commands/network-tools.js")).netcat(args);
-    case "curl":
-    case "wget":
-      return (await import("./commands/network-tools.js"))[name](args);
     case "test-cluster":
       return runMoldau([name, ...args]);
     default:
@@ -46,13 +55,7 @@ const exitAtSignal = (signal: string): void => {
 };
 process.on("SIGINT", exitAtSignal).on("SIGTERM", exitAtSignal);
 
-run().then(
-  (status) => {
-    // Standard input may still be open.
-    if (typeof status === "number") process.stdout.write("", () => process.exit(status));
-  },
-  (error: Error) => {
-    console.error(`${name === "launch" ? "moldau" : name}: ${error.message}`);
-    process.exit(1);
-  },
-);
+run().catch((error: Error) => {
+  console.error(`${name === "launch" ? "moldau" : name}: ${error.message}`);
+  process.exit(1);
+});

@@ -7,6 +7,7 @@ import { Images } from "./engine/images";
 import { prepareEngine } from "./engine/start-engine";
 import { composeFiles } from "./kafka/compose-files";
 import { firstRecord } from "./kafka/first-record";
+import { repeatedStarts } from "./kafka/repeated-starts";
 import { testcontainers } from "./kafka/testcontainers";
 import { zooKeeper } from "./kafka/zookeeper";
 import type { Docker, Part } from "./part";
@@ -20,16 +21,19 @@ const parts: Record<string, Part> = {
   kafka: composeFiles,
   "kafka-start": firstRecord,
   "kafka-zookeeper": zooKeeper,
+  "kafka-restarts": (docker) => repeatedStarts(Number(values.starts))(docker),
   testcontainers,
 };
 
-const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTERN] [--keep DIR]
+const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTERN] [--keep DIR] [--starts N]
 Parts: ${Object.keys(parts).join(", ")}
 
   --keep DIR  work in this folder, whose path must be short; a later run reuses the base images and layers in it
+  --starts N  the number of starts in kafka-restarts; 5 by default
 
 Example: npm run verify -- docker default --keep /tmp/docker`;
-const { positionals, values } = argumentsOf(usage, { keep: { type: "string" } }, Object.keys(parts));
+const options = { keep: { type: "string" }, starts: { type: "string", default: "5" } } as const;
+const { positionals, values } = argumentsOf(usage, options, Object.keys(parts));
 
 const directory = values.keep === undefined ? temporaryFolder("docker") : resolve(values.keep);
 mkdirSync(directory, { recursive: true });

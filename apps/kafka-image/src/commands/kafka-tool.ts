@@ -1,17 +1,21 @@
 // Kafka's tools are `moldau` commands. Two of their arguments refer to things that only the original images have.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { randomBytes } from "node:crypto";
 import { formatProperties } from "@moldau/base";
-import { runMoldau } from "../start/run-moldau";
+import { saltPassword } from "@moldau/sasl";
+import { type ScramChange, scramChangeOf } from "../decide/scram-arguments";
+import { runMoldau, temporaryFile } from "../start/run-moldau";
 
-const FIND_BROKER_MS = 60_000;
+const FIND_BROKERS_MS = 60_000;
+/** Salts are as long as those that Kafka creates. */
+const SALT_BYTES = 26;
 
 export async function kafkaTool(name: string, args: readonly string[]): Promise<void> {
+  const scram = name === "kafka-configs" ? scramChangeOf(args) : undefined;
+  if (scram !== undefined) return addUser(scram);
   const translated =
     name === "kafka-storage"
       ? await replaceOption(args, ["-c", "--config"], async (file) => ["--config", await storageFile(file)])
-      : await replaceOption(args, ["--zookeeper"], async (connect) => ["--bootstrap-server", await brokerOf(connect)]);
+      : await replaceOption(args, ["--zookeeper"], async (connect) => ["--bootstrap-server", await brokersOf(connect)]);
   runMoldau([name, ...translated]);
 }
 
@@ -28,12 +32,20 @@ export async function replaceOption(
   return args.toSpliced(at, attached === undefined ? 2 : 1, ...(await replace(value)));
 }
 
-async function brokerOf(connect: string): Promise<string> {
-  const [{ findBroker }, { ensembleOf }] = await Promise.all([
-    import("../start/find-cluster.js"),
-    import("../decide/ensemble.js"),
-  ]);
-  return findBroker(ensembleOf(connect), FIND_BROKER_MS);
+async function brokersOf(connect: string): Promise<string> {
+  return (await import("../zookeeper/clients.js")).findBrokers(connect, FIND_BROKERS_MS);
+}
+
+async function addUser({ connect, name, passwords, remaining }: ScramChange): Promise<void> {
+  const credentials = passwords.map(({ mechanism, password, iterations }) => {
+    const salt = randomBytes(SALT_BYTES);
+    const saltedPassword = Buffer.from(saltPassword(mechanism, password, salt, iterations)).toString("base64");
+    return { name, mechanism, iterations, salt: salt.toString("base64"), saltedPassword };
+  });
+  const isStored = await (await import("../zookeeper/clients.js")).addCredentials(connect, credentials);
+  if (remaining !== undefined) return kafkaTool("kafka-configs", remaining);
+  console.log(`Completed updating config for entity: user-principal '${name}'.`);
+  if (!isStored) console.error("The user is created when a broker of this ZooKeeper is ready.");
 }
 
 /** For the file that the original image would have written, it returns one with the id and the directories of this node. */
@@ -46,9 +58,5 @@ async function storageFile(file: string): Promise<string> {
   if (!isFileOfImage(file)) return file;
   const { given, logDirs, metadataDir } = readNode(file);
   const directories = { "log.dirs": joinDirectories(logDirs), "metadata.log.dir": metadataDir };
-  const folder = mkdtempSync(join(tmpdir(), "kafka-storage-"));
-  process.once("exit", () => rmSync(folder, { recursive: true }));
-  const written = join(folder, "kafka.properties");
-  writeFileSync(written, formatProperties([...kraftSettings(given), ...Object.entries(directories)]));
-  return written;
+  return temporaryFile(formatProperties([...kraftSettings(given), ...Object.entries(directories)]));
 }

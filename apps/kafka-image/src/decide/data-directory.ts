@@ -21,12 +21,17 @@ const OWN_VOLUME = "/var/lib/moldau";
 const OWN_DIRECTORY = `${OWN_VOLUME}/data`;
 /** The original images declare volumes at these paths, so their data outlasts `docker compose up --force-recreate`. */
 const DECLARED_VOLUMES = ["/var/lib/kafka/data", "/bitnami/kafka", "/kafka"];
+/** Debezium's image keeps the data in a folder with the node's id. */
+const DEBEZIUM_VOLUME = "/kafka/data";
 /** Apache's image uses the first if it has variables, and the second otherwise. */
 const APACHE_DIRECTORIES = ["/tmp/kafka-logs", "/tmp/kraft-combined-logs"];
 
 /** The data directory of a node without `log.dirs`: that of the original image if a volume is mounted there. */
 export function defaultDirectory({ env, settings }: Given, mounted: ReadonlySet<string>, inspect: Inspect): string {
   const directories = KAFKA_VOLUMES.filter(({ mountPoint }) => mounted.has(mountPoint)).map((each) => each.directory);
+  if (mounted.has(DEBEZIUM_VOLUME) && !inspect(OWN_DIRECTORY).hasData) {
+    directories.push(`${DEBEZIUM_VOLUME}/${settings.get("node.id") ?? settings.get("broker.id") ?? 1}`);
+  }
   const mayBeApache = !isForBitnami(env) && !settings.has("zookeeper.connect");
   if (mayBeApache && mounted.has("/tmp") && !inspect("/tmp").isInMemory) directories.push(...APACHE_DIRECTORIES);
   const withData = directories.find((directory) => inspect(directory).hasData);

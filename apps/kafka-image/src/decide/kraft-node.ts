@@ -3,7 +3,6 @@
 // and libkafka.sh of bitnami/containers.
 import { splitAddress } from "@moldau/base";
 import { splitList } from "@moldau/config";
-import { isFirstId } from "./ensemble";
 import { type Given, hasVariable, nodeIdOf, Rejection, type Settings } from "./given";
 import { asksForReplicas } from "./internal-topics";
 import {
@@ -41,9 +40,9 @@ export function modeOf(given: Given): "KRaft" | "ZooKeeper" | "Moldau" {
 export function kraftSettings(given: Given): Settings {
   const { settings } = given;
   const { nodeId, roles, voter } = identityOf(given);
-  // A user who has not set the roles relies on the sample file, which describes a single node.
+  // A user who has not set the roles relies on the sample file, which describes a single node with the id 0 or 1.
   const needsSampleDefaults = !settings.has("process.roles");
-  const suggestsSeveralBrokers = asksForReplicas(given) || !isFirstId(nodeId);
+  const suggestsSeveralBrokers = asksForReplicas(given) || nodeId > 1;
   if (needsSampleDefaults && !namesControllers(given) && suggestsSeveralBrokers) {
     throw new Rejection(withoutControllers(nodeId));
   }
@@ -113,8 +112,8 @@ function protocolMapWith({ settings }: Given, names: readonly string[]): string 
 }
 
 function withoutControllers(nodeId: number): string {
-  return `the settings of broker ${nodeId} suggest several brokers, but name neither controllers nor ZooKeeper. Add this line to the \
-environment of each broker, with the id and the host name of every broker:
+  return `broker ${nodeId} names neither controllers nor ZooKeeper, and its id or replication factors are not those of a single node. Add this \
+line to the environment of each broker, with the id and the host name of every broker:
 
   KAFKA_CONTROLLER_QUORUM_VOTERS: ${nodeId}@HOST:19093,…
 `;

@@ -59,12 +59,14 @@ export function listenerSettings(listeners: readonly Listener[], advertised: rea
 }
 
 /** Whether every listener accepts everyone. The port of the controllers then exposes nothing more than the others. */
-export function isUnsecured({ settings }: Given, listeners: readonly Listener[]): boolean {
+export function isUnsecured(given: Given, listeners: readonly Listener[]): boolean {
+  return !given.settings.has("authorizer.class.name") && !listeners.some((listener) => isSecured(given, listener));
+}
+
+export function isSecured({ settings }: Given, { name }: Listener): boolean {
   // The server reports an invalid map.
   const entries = splitList(settings.get(PROTOCOL_MAP) ?? "").filter((entry) => entry.includes(":"));
-  const protocols = protocolsOf(entries.join());
-  const isSecured = ({ name }: Listener) => /^(SSL|SASL_PLAINTEXT|SASL_SSL)$/.test(protocols.get(name) ?? name);
-  return !settings.has("authorizer.class.name") && !listeners.some(isSecured);
+  return /^(SSL|SASL_PLAINTEXT|SASL_SSL)$/.test(protocolsOf(entries.join()).get(name) ?? name);
 }
 
 export function isLoopback(host: string): boolean {

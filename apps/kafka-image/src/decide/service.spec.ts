@@ -8,8 +8,9 @@ const rest = { KAFKA_REST_BOOTSTRAP_SERVERS: "kafka:9092", SCHEMA_REGISTRY_URL: 
 test("the variables choose the service", () => {
   const environments = [{}, registry, rest, { ...broker, ...rest }, { CONNECT_BOOTSTRAP_SERVERS: "kafka:9092" }];
   expect(environments.map(serviceOf)).toEqual(["broker", "registry", "rest", "broker", "connect"]);
+  expect(serviceOf({ BOOTSTRAP_SERVERS: "kafka:9092", CONFIG_STORAGE_TOPIC: "configs" })).toBe("connect");
   expect(() => serviceOf({ ...broker, ...registry })).toThrow('"command: schema-registry-start"');
-  expect(() => serviceOf({ ZOOKEEPER_CLIENT_PORT: "2181" })).toThrow("remove this service");
+  expect(() => serviceOf({ ZOOKEEPER_CLIENT_PORT: "2181" })).toThrow("keep the original image");
 });
 
 test.each([

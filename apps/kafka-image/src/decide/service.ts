@@ -1,5 +1,5 @@
 // Decides which service a container runs: a broker, a schema registry, a REST proxy, Connect or SQL. This image replaces
-// several of Confluent's images. They all have the command /etc/confluent/docker/run, so only the environment variables tell
+// several images of Confluent and Debezium. It has one default command for all of them, so only the environment variables tell
 // them apart.
 import { type Environment, hasVariable, Rejection } from "./given";
 
@@ -18,8 +18,12 @@ const OTHER_SERVICES: readonly { service: Service; variables: RegExp; command: s
     variables: /^KAFKA_REST_(BOOTSTRAP_SERVERS|ZOOKEEPER_CONNECT|HOST_NAME|LISTENERS)$/,
     command: "kafka-rest-start",
   },
-  { service: "connect", variables: /^CONNECT_BOOTSTRAP_SERVERS$/, command: "moldau connect worker" },
-  { service: "sql", variables: /^KSQL_BOOTSTRAP_SERVERS$/, command: "moldau sql server" },
+  {
+    service: "connect",
+    variables: /^(CONNECT_BOOTSTRAP_SERVERS|(CONNECT_)?CONFIG_STORAGE_TOPIC)$/,
+    command: "connect-distributed",
+  },
+  { service: "sql", variables: /^KSQL_(KSQL_STREAMS_)?BOOTSTRAP_SERVERS$/, command: "ksql-server-start" },
 ];
 
 /** @throws Rejection if the variables are for several services, or for ZooKeeper */
@@ -27,7 +31,7 @@ export function serviceOf(env: Environment): Service {
   const found = OTHER_SERVICES.filter(({ variables }) => hasVariable(env, variables));
   const isBroker = hasVariable(env, BROKER_VARIABLES);
   if (!isBroker && found.length === 0 && hasVariable(env, /^(ZOOKEEPER_CLIENT_PORT|ZOO_MY_ID)$/)) {
-    throw new Rejection("this image does not replace ZooKeeper, and its brokers need none; remove this service");
+    throw new Rejection("this image does not replace ZooKeeper; keep the original image for this service");
   }
   // The brokers of confluent-local, which Testcontainers for Go configures, have variables for a built-in REST proxy.
   const choices = isBroker
@@ -45,7 +49,7 @@ export function serviceOf(env: Environment): Service {
  */
 export function expectsServer(env: Environment, command: string): boolean {
   const startScript =
-    /\/docker\/(run|launch)\b|\/run\.sh\b|\/usr\/bin\/server\b|(kafka-server|schema-registry|kafka-rest)-start\b/;
+    /\/docker\/(run|launch)\b|\/run\.sh\b|\/usr\/bin\/(server|start|ksqldb-server)\b|(kafka-server|schema-registry|kafka-rest|ksql-server)-start\b|connect-distributed\b/;
   // A start script that Testcontainers copies into the container has an unknown name.
   return (
     startScript.test(command) || (hasVariable(env, BROKER_VARIABLES) && /(testcontainers_|tc-)start\.sh/.test(command))

@@ -20,11 +20,16 @@ interface SortedVariables {
   readonly logLevel: string | undefined;
 }
 
+/** Moldau's name for a level of Log4j. */
+export function logLevelOf(text: string | undefined): string | undefined {
+  return /^(trace|debug|info|warn|error|fatal)$/.exec(text?.toLowerCase() ?? "")?.[0];
+}
+
 export function sortVariables(env: Environment): SortedVariables {
   const names = Object.keys(env).sort();
-  const logLevel = /^(trace|debug|info|warn|error|fatal)$/.exec(env[LOG_LEVEL]?.toLowerCase() ?? "")?.[0];
+  const logLevel = logLevelOf(env[LOG_LEVEL]);
   const foreign = names.filter((name) => IGNORED.some((pattern) => pattern.test(name)));
-  const hasEffect = (name: string) => name.endsWith("_ZOOKEEPER_CONNECT") || (name === LOG_LEVEL && logLevel);
+  const hasEffect = (name: string) => /_ZOOKEEPER_(CONNECT|SET_ACL)$/.test(name) || (name === LOG_LEVEL && logLevel);
   return {
     ignored: foreign.filter((name) => !hasEffect(name)),
     removed: [...foreign, ...names.filter((name) => TRANSLATED.test(name))],

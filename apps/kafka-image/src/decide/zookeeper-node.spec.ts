@@ -1,7 +1,7 @@
 import { givenOf } from "../testing/given";
-import type { Membership } from "./ensemble";
+import type { Membership } from "./cluster-record";
 import type { Environment } from "./given";
-import { expectsOtherBrokers, isReachedById, zooKeeperSettings } from "./zookeeper-node";
+import { isReachedById, openAddress, zooKeeperSettings } from "./zookeeper-node";
 
 const alone: Membership = { kind: "create", nodeId: 1, clusterId: "id", others: [] };
 const brokerOf = (env: Environment) => givenOf({ KAFKA_ZOOKEEPER_CONNECT: "zookeeper:2181", ...env });
@@ -22,8 +22,8 @@ test("the first broker is the only voter, at its inter-broker listener", () => {
 });
 
 test.each(["join", "resume"] as const)("a broker that is to %s can create no cluster", (kind) => {
-  const settings = settingsOf(confluent, { ...alone, kind, others: ["other:29092"] });
-  expect(settings["moldau.controller.initial.voters"]).toBeUndefined();
+  const settings = settingsOf(confluent, { ...alone, kind, others: [{ nodeId: 2, address: "other:29092" }] });
+  expect(settings["moldau.controller.initial.voters"]).toBe(kind === "join" ? "2@other:29092" : undefined);
   expect(settings["controller.quorum.bootstrap.servers"]).toContain("other:29092");
 });
 
@@ -47,13 +47,8 @@ test("the host name and port of Kafka 2 become listeners", () => {
   });
 });
 
-test.each([
-  [confluent, false],
-  [{ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://3fa9c1d07b42:9092" }, false],
-  [{ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://127.0.0.1:9092" }, false],
-  [{ KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://kafka-1:9092" }, true],
-  [{ ...confluent, KAFKA_DEFAULT_REPLICATION_FACTOR: "2" }, true],
-  [{}, true],
-])("%j suggests other brokers: %s", (env, expected) => {
-  expect(expectsOtherBrokers(brokerOf(env))).toBe(expected);
+test("tools get the address of a listener without authentication, preferably the inter-broker one", () => {
+  const withMap = (map: string) => openAddress(brokerOf({ ...confluent, KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: map }));
+  const maps = ["HOST:PLAINTEXT,INSIDE:PLAINTEXT", "HOST:PLAINTEXT,INSIDE:SSL", "HOST:SASL_SSL,INSIDE:SSL"];
+  expect(maps.map(withMap)).toEqual(["kafka:29092", "localhost:9092", undefined]);
 });

@@ -69,11 +69,13 @@ export function storedIdentity(directory: string): { nodeId?: number; clusterId?
   const entries = existsSync(meta) ? parseProperties(readFileSync(meta, "utf8")) : [];
   const valueOf = (name: string) => entries.findLast(({ key }) => key === name)?.value.trim();
   const [nodeId, clusterId] = [valueOf("node.id"), valueOf("cluster.id")];
-  const log = join(directory, "__cluster_metadata-0");
+  const folder = join(directory, "__cluster_metadata-0");
+  // A broker that was stopped before it received the log has only the quorum's other files.
+  const isLog = (name: string) => /\.(raftlog|checkpoint)$/.test(name) && statSync(join(folder, name)).size > 0;
   return {
     nodeId: nodeId === undefined ? undefined : Number(nodeId),
     clusterId,
-    hasMetadata: clusterId !== undefined && existsSync(log) && readdirSync(log).length > 0,
+    hasMetadata: clusterId !== undefined && existsSync(folder) && readdirSync(folder).some(isLog),
   };
 }
 

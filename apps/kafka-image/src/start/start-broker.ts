@@ -1,28 +1,16 @@
 // Starts Moldau in a container that was configured for a Kafka image. It reads the user's settings, adds those that the Kafka
 // image would have derived, and runs `moldau server` with the additions as -o options.
 import { spawnSync } from "node:child_process";
-import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync } from "node:fs";
-import { createServer } from "node:net";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { randomUuid, splitAddress } from "@moldau/base";
 import { joinDirectories, loadConfig } from "@moldau/config";
 import { formatOnce, onReady } from "@moldau/container";
-import { type Ensemble, ensembleOf, isLocal } from "../decide/ensemble";
-import { nodeIdOf, Rejection, type Settings } from "../decide/given";
+import { brokerVariablesOfDebezium } from "../decide/debezium";
+import { type Given, Rejection, type Settings } from "../decide/given";
 import { kraftSettings, modeOf, VOTERS } from "../decide/kraft-node";
 import { sortVariables } from "../decide/variables";
-import {
-  expectsOtherBrokers,
-  interBrokerAddress,
-  interBrokerHost,
-  isReachedById,
-  zooKeeperSettings,
-} from "../decide/zookeeper-node";
-import { containerName } from "./container-name";
-import { findCluster } from "./find-cluster";
-import { readLocation } from "./read-location";
+import { zooKeeperSettings } from "../decide/zookeeper-node";
 import { type Node, readNode, storedIdentity } from "./read-node";
 import { runMoldau, say } from "./run-moldau";
 
@@ -31,16 +19,20 @@ const BITNAMI_INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
 /** Starts a broker or controller. The arguments are those of `kafka-server-start`: `[FILE] [--override key=value]…`. */
 export async function startBroker(args: string[]): Promise<void> {
   const { file, overrides } = parseStartArguments(args);
+  Object.assign(process.env, brokerVariablesOfDebezium(process.env));
   const node = readNode(file, overrides);
   const { given } = node;
   const { ignored, removed, logLevel } = sortVariables(process.env);
   const zooKeeperKeys = node.keysOfFile.filter((key) => key.startsWith("zookeeper."));
   const unused = [...ignored, ...zooKeeperKeys.filter((key) => key !== "zookeeper.connect")];
-  if (unused.length > 0) say(`Moldau needs neither Java nor ZooKeeper, and ignores ${unused.join(", ")}.`);
+  if (unused.length > 0) say(`Moldau needs no Java, keeps no data in ZooKeeper, and ignores ${unused.join(", ")}.`);
   for (const [key, value] of node.moved) say(`No volume is mounted for ${key}, so the data is in ${value}.`);
   if (!storedIdentity(node.metadataDir).hasMetadata) runInitScripts();
 
-  const completed = await completeSettings(node);
+  const meets = modeOf(given) === "ZooKeeper" && !given.settings.has(VOTERS);
+  const meeting = meets ? await import("./replace-zookeeper.js") : undefined;
+  const replacement = await meeting?.replaceZooKeeper(node, metadataDirOf(node, overrides));
+  const completed = replacement?.settings ?? completeSettings(given);
   const defaults = new Map([
     ["log.dirs", joinDirectories(node.logDirs)],
     ["moldau.auto.create.topics.describe", "true"],
@@ -55,7 +47,7 @@ export async function startBroker(args: string[]): Promise<void> {
 
   for (const name of removed) delete process.env[name];
   const nodeId = settings.get("node.id") ?? given.settings.get("node.id") ?? given.settings.get("broker.id") ?? 1;
-  onReady(() => say(readyLineOfKafka(nodeId)));
+  onReady(() => void Promise.resolve(replacement?.finishStart()).then(() => say(readyLineOfKafka(nodeId))));
   // Unchanged settings are not passed as options, so that the server's errors name the user's variable as their origin.
   const changed = [...settings].filter(([key, value]) => overrides.has(key) || given.settings.get(key) !== value);
   // An empty value cancels a key of the file.
@@ -91,56 +83,15 @@ function parseStartArguments(args: string[]): { file: string | undefined; overri
   return { file: positionals[0], overrides: new Map(pairs.map((pair) => [pair![1]!, pair![2]!])) };
 }
 
-function completeSettings(node: Node): Settings | Promise<Settings> {
-  switch (modeOf(node.given)) {
+function completeSettings(given: Given): Settings {
+  switch (modeOf(given)) {
     case "Moldau":
       return new Map();
     case "KRaft":
-      return kraftSettings(node.given);
+      return kraftSettings(given);
     case "ZooKeeper":
-      return replaceZooKeeper(node);
+      return zooKeeperSettings(given, undefined);
   }
-}
-
-/**
- * Returns the settings of a broker that was configured for ZooKeeper. Unless the user has listed the controllers, it first
- * finds the other brokers with the same `zookeeper.connect` (the ensemble), and creates or joins their cluster.
- */
-async function replaceZooKeeper({ given: read, metadataDir }: Node): Promise<Settings> {
-  if (read.settings.has(VOTERS)) return zooKeeperSettings(read, undefined);
-  const ensemble = ensembleOf(read.settings.get("zookeeper.connect")!);
-  // A container's id changes when it is recreated, so other brokers get its name instead.
-  const lastingName = !isLocal(ensemble) && isReachedById(read) ? await containerName() : undefined;
-  const given = { ...read, hostName: lastingName ?? read.hostName };
-  const stored = storedIdentity(metadataDir);
-  const random = { next: () => randomBytes(4).readUInt32BE() / 2 ** 32 };
-  const expectsOthers = expectsOtherBrokers(given);
-  const { location, resolved, mayMissOthers } = await readLocation(ensemble, interBrokerHost(given), expectsOthers);
-  const self = {
-    token: randomUuid(random),
-    nodeId: nodeIdOf(given) ?? stored.nodeId,
-    // As in Kafka with ZooKeeper, CLUSTER_ID has no effect. A random id tells two new clusters apart.
-    clusterId: stored.clusterId ?? randomUuid(random),
-    hasMetadata: stored.hasMetadata,
-    expectsOthers,
-    mayMissOthers,
-    address: interBrokerAddress(given),
-  };
-  const membership = await findCluster(resolved, self, location);
-  const { kind, nodeId, clusterId } = membership;
-  const verb = { create: "creates", join: "joins", resume: "returns to" }[kind];
-  say(`Broker ${nodeId} ${verb} cluster ${clusterId}, with a controller in place of ZooKeeper.`);
-  const settings = zooKeeperSettings(given, membership);
-  openPortOfEmbeddedZooKeeper(ensemble);
-  return settings;
-}
-
-/** Testcontainers for Node writes this file for a ZooKeeper in the broker's container. Before version 12, it waits for that port. */
-function openPortOfEmbeddedZooKeeper(ensemble: Ensemble): void {
-  if (!isLocal(ensemble) || !existsSync("zookeeper.properties")) return;
-  const server = createServer((socket) => socket.destroy());
-  server.on("error", ({ message }) => say(`ZooKeeper's port stays closed: ${message}`));
-  server.listen(splitAddress(ensemble[0]!).port).unref();
 }
 
 /** Bitnami's image runs these scripts before its first start. Source: kafka_custom_init_scripts in libkafka.sh. */

@@ -2,6 +2,8 @@ import { nearestName } from "@moldau/base";
 import { ConfigError } from "@moldau/connect";
 import type { PluginKind } from "./api";
 
+const JAVA_ADVICE = "Java classes cannot be loaded, so keep Kafka's worker, or the original image, for a Java plug-in.";
+
 interface Named {
   readonly name: string;
   readonly aliases?: readonly string[] | undefined;
@@ -45,8 +47,11 @@ export class Catalog<P extends Named> {
     const remedy =
       likely.length > 0
         ? `Did you mean ${likely.map((each) => each.name).join(" or ")}?`
-        : `Java classes cannot be loaded. The available plug-ins are ${[...available].join(", ")}.`;
-    throw new ConfigError([`There is no such plug-in: ${name}.`, ...this.problems, remedy].join(" "));
+        : `The available plug-ins are ${[...available].join(", ")}.`;
+    // A similar name may belong to another product, as MariaDbConnector does for MongoDbConnector.
+    const mayBeJava = likely.length === 0 || name.includes(".");
+    const advice = mayBeJava ? [JAVA_ADVICE, remedy] : [remedy];
+    throw new ConfigError([`There is no such plug-in: ${name}.`, ...this.problems, ...advice].join(" "));
   }
 
   private ofKinds(kinds: readonly PluginKind[] | undefined): P[] {

@@ -126,9 +126,9 @@ describe("what a listener lacks", () => {
     const listeners = "SASL_PLAINTEXT://:9092";
     const mechanisms = (value: string) => problems({ listeners, "sasl.enabled.mechanisms": value });
     expect(problems({ listeners })).toEqual([expect.stringContaining("GSSAPI (Kerberos) is not supported: set")]);
-    expect(mechanisms("PLAIN,GSSAPI")).toEqual([expect.stringContaining("SCRAM-SHA-512 for passwords")]);
+    expect(mechanisms("PLAIN,GSSAPI,CRAM-MD5")).toEqual([]);
     expect(mechanisms("")).toEqual([expect.stringContaining("SASL needs sasl.enabled.mechanisms")]);
-    expect(mechanisms("PLAIN,CRAM-MD5")).toEqual([expect.stringContaining("CRAM-MD5 is not supported")]);
+    expect(mechanisms("CRAM-MD5")).toEqual([expect.stringContaining("CRAM-MD5 is not supported")]);
     expect(mechanisms("PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER")).toEqual([]);
   });
 });

@@ -1,3 +1,4 @@
+export { offerCredentialStore, onCredentialStore, type StoreCredential } from "./credential-channel";
 export { formatOnce } from "./format-once";
 export { holdsDataOfKafka } from "./kafka-data";
 export { announceReady, onReady } from "./ready-channel";

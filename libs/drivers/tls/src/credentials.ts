@@ -209,6 +209,12 @@ function contextOf(entry: KeyEntry | undefined, pem: PemCredentials, settings: T
     return createSecureContext(options);
   } catch (error) {
     const { reason, message } = error as Error & { reason?: string };
+    if (reason?.endsWith("key too small")) {
+      throw new TlsError(
+        `${store}: the key of ${reason.startsWith("ca") ? "a CA in the chain" : "the certificate"} is too short. ` +
+          "Issue the certificates again with RSA keys of at least 2,048 bits (keytool -keysize 2048, openssl req -newkey rsa:2048)",
+      );
+    }
     throw new TlsError(`${store}: OpenSSL rejects the key or its certificates: ${reason ?? message}`);
   }
 }

@@ -16,6 +16,7 @@ import {
   NodeSessions,
   restrictLenientTenants,
 } from "@moldau/control";
+import { offerCredentialStore } from "@moldau/container";
 import type { Disk, HeldLock } from "@moldau/disk";
 import { createAccess, type Role, type RoleContext, type RunningRole } from "@moldau/host";
 import {
@@ -51,6 +52,7 @@ import { isHost } from "./nodes/is-host";
 import { logChanges } from "./metadata/log-changes";
 import { readFormattedMetadata } from "./metadata/formatted-metadata";
 import { INITIAL_USERS, listedUsers, readInitialUsers } from "./metadata/initial-users";
+import { credentialStoreOf } from "./metadata/store-credential";
 import { MetadataLog } from "./metadata/metadata-log";
 import { startMutationQuotas } from "./mutation-quotas";
 import { type LastHeartbeats, unsupportedLevels } from "./nodes/unsupported-levels";
@@ -164,6 +166,7 @@ async function startController(context: RoleContext<"controller">, bucketOptions
     dynamic !== undefined && config.boolean("controller.quorum.auto.join.enable")
       ? startAutoJoin({ quorum, peers: context.peers, self: dynamic.self, log: telemetry.log })
       : undefined;
+  offerCredentialStore(credentialStoreOf(context.peers, nodeId));
   const stopping = new AbortController();
   services.offer(
     ControllerDefinition,

@@ -50,7 +50,7 @@ export async function importBaseImages(engine: Engine, { build, base, shell, tar
     ],
   });
   await importImage(engine, shell, {
-    contents: ["-C", await cached("debian-slim", fillDebian), "."],
+    contents: ["-C", await cached("debian-tools", fillTools), "."],
     changes: ['CMD ["bash"]'],
   });
   await importImage(engine, base, {
@@ -94,14 +94,20 @@ async function fillDistroless(files: string): Promise<void> {
   addHome(files, "nonroot", 65532);
 }
 
-async function fillDebian(files: string): Promise<void> {
+/** The build has no network, so this base already has the programs that the target `kafka` would install. */
+async function fillTools(files: string): Promise<void> {
+  await fillDebian(files, ["ca-certificates", "curl", "netcat-openbsd", "procps", "wget"]);
+  symlinkSync("nc.openbsd", join(files, "usr/bin/nc"));
+}
+
+async function fillDebian(files: string, further: readonly string[] = []): Promise<void> {
   for (const folder of ["bin", "sbin", "lib", "lib64"]) {
     mkdirSync(join(files, "usr", folder), { recursive: true });
     symlinkSync(`usr/${folder}`, join(files, folder));
   }
   // With an empty list of installed packages, apt downloads all dependencies too.
   const download = ["install", "--yes", "--download-only", "--no-install-recommends", "-oDir::State::status=/dev/null"];
-  const packages = ["?priority(required)", "apt", "usr-is-merged"];
+  const packages = ["?priority(required)", "apt", "usr-is-merged", ...further];
   await unpack(files, (archives) => sh("apt-get", ...download, `-oDir::Cache::archives=${archives}`, ...packages));
   // The packages' scripts would create these files.
   for (const name of ["passwd", "group"])

@@ -7,11 +7,6 @@ import type { Part } from "../part";
 const RUNS = 5;
 const SIZE_MB_MAX = 300;
 
-const MODES = {
-  KRaft: [],
-  ZooKeeper: ["--env=KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181"],
-};
-
 interface Times {
   readonly readyMs: number;
   readonly acknowledgedMs: number;
@@ -27,17 +22,15 @@ export const firstRecord: Part = (docker) => {
   if (!includesLong) return;
 
   describeUnless(missing("kcat"))("from docker run to the first acknowledged record", () => {
-    for (const [mode, options] of Object.entries(MODES)) {
-      check(`with the variables for ${mode}`, async () => {
-        const times: Times[] = [];
-        for (let run = 0; run < RUNS; run++) times.push(await measure(options));
-        const list = (key: keyof Times) => times.map((each) => Math.round(each[key])).join(", ");
-        return `ready after ${list("readyMs")} ms; acknowledged after ${list("acknowledgedMs")} ms`;
-      });
-    }
+    check("with the variables for KRaft", async () => {
+      const times: Times[] = [];
+      for (let run = 0; run < RUNS; run++) times.push(await measure());
+      const list = (key: keyof Times) => times.map((each) => Math.round(each[key])).join(", ");
+      return `ready after ${list("readyMs")} ms; acknowledged after ${list("acknowledgedMs")} ms`;
+    });
   });
 
-  async function measure(options: readonly string[]): Promise<Times> {
+  async function measure(): Promise<Times> {
     const { engine, images } = docker();
     const image = await images.build("kafka");
     const [port] = await freePorts(1);
@@ -47,7 +40,7 @@ export const firstRecord: Part = (docker) => {
     const startMs = performance.now();
     try {
       // A client that started earlier would add its pause between attempts.
-      await engine.start(["docker", "run", `--name=${container}`, ...listener, ...options, image]).printed(/is ready/);
+      await engine.start(["docker", "run", `--name=${container}`, ...listener, image]).printed(/is ready/);
       const readyMs = performance.now() - startMs;
       await engine.run(["kcat", "-b", address, "-P", "-t", "orders", "-X", "retry.backoff.ms=10"], { input: "tea\n" });
       return { readyMs, acknowledgedMs: performance.now() - startMs };

@@ -1,13 +1,13 @@
-// Brokers on several machines, with a real ZooKeeper. Each container has a network of its own, which no broadcast leaves, and the
+// Brokers on several machines, with a real ZooKeeper. Each container has a network of its own, and the
 // others reach it through a published port on the engine's bridge.
-import { readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually, freePorts } from "@moldau/e2e-support";
 import type { Program } from "../../../support/cluster";
 import { check, describeUnless, includesLong } from "../../../support/suites";
-import { sh } from "../../chaos/cluster/machine";
 import { missing } from "../../deploy-test/check";
 import type { Part } from "../part";
+import { zooKeeperJars } from "./zookeeper-service";
 
 export const zooKeeper: Part = (docker) => {
   if (!includesLong) return;
@@ -17,12 +17,12 @@ export const zooKeeper: Part = (docker) => {
     const machines: string[] = [];
     let host: string;
     let server: string;
+    let classPath: string;
 
     function startJava(mainClass: string, settings: readonly string[]): Program {
       const { engine, directory } = docker();
       const file = join(directory, `${mainClass}.properties`);
       writeFileSync(file, settings.join("\n"));
-      const classPath = readFileSync(join(directory, "classpath"), "utf8");
       programs.push(engine.start(["java", "-XX:TieredStopAtLevel=1", "-cp", classPath, mainClass, file]));
       return programs.at(-1)!;
     }
@@ -56,20 +56,12 @@ export const zooKeeper: Part = (docker) => {
 
     async function clusterIdOf(name: string): Promise<string> {
       await eventually(async () => expect(await logs(name)).toContain("Moldau is ready"), { timeoutMs: 180_000 });
-      return /cluster (\S+), with a controller/.exec(await logs(name))![1]!;
+      return /cluster (\S+), whose /.exec(await logs(name))![1]!;
     }
 
     beforeAll(async () => {
       const { engine, directory } = docker();
-      const pom = join(__dirname, "zookeeper/pom.xml");
-      await sh(
-        "mvn",
-        "-q",
-        "-f",
-        pom,
-        "dependency:build-classpath",
-        `-Dmdep.outputFile=${join(directory, "classpath")}`,
-      );
+      classPath = `${await zooKeeperJars()}/*`;
       host = (await engine.run(["ip", "-4", "-brief", "address", "show", "docker0"])).match(/[\d.]+(?=\/)/)![0];
       const [port] = await freePorts(1);
       server = `${host}:${port}`;

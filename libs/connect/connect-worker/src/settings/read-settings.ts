@@ -149,6 +149,7 @@ function warningsOf(
   const warnings = requiresAuthentication ? checkPlainListeners(listeners, tlsProxies) : [];
   if (
     !requiresAuthentication &&
+    keys["authentication.method"] === undefined &&
     listeners.some(({ host, tls }) => !isLoopback(host) && tls?.clientAuth !== "required")
   ) {
     warnings.push("callers do not authenticate, so anyone who can reach the REST API can run connectors");

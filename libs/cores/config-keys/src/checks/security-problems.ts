@@ -42,8 +42,9 @@ function encryptionProblems({ protocol, read }: ListenerSecurity): string[] {
 
 function loginProblems({ read }: ListenerSecurity): string[] {
   const enabled = splitList(read("sasl.enabled.mechanisms") ?? "").map((name) => name.toUpperCase());
+  // The listener rejects only the clients of the other mechanisms, and logs a warning.
+  if (enabled.some((name) => mechanisms.includes(name))) return [];
   if (enabled.includes(KERBEROS)) return [insteadOfKerberos];
   if (enabled.length === 0) return [`SASL needs sasl.enabled.mechanisms: ${mechanisms.join(", ")}`];
-  const unknown = enabled.filter((name) => !mechanisms.includes(name));
-  return unknown.map((name) => `sasl.enabled.mechanisms: ${name} is not supported; use ${mechanisms.join(", ")}`);
+  return enabled.map((name) => `sasl.enabled.mechanisms: ${name} is not supported; use ${mechanisms.join(", ")}`);
 }

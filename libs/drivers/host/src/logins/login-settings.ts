@@ -39,8 +39,12 @@ export class LoginSettings {
 
   /** The mechanisms that are enabled and exist. */
   get mechanisms(): readonly Mechanism[] {
-    const enabled = splitList((this.security.read("sasl.enabled.mechanisms") ?? "").toUpperCase());
+    const { enabled } = this;
     return knownMechanisms.filter((mechanism) => enabled.includes(mechanism));
+  }
+
+  private get enabled(): readonly string[] {
+    return splitList((this.security.read("sasl.enabled.mechanisms") ?? "").toUpperCase());
   }
 
   maxSessionMs(mechanism: string): number {
@@ -118,8 +122,11 @@ export class LoginSettings {
     }
   }
 
-  /** `useKeys` gets the address of the keys that sign tokens. @throws ConfigError if nobody could authenticate */
-  check(useKeys: (url: string) => unknown): void {
+  /**
+   * Returns the reason for each enabled mechanism that cannot be served. `useKeys` gets the address of the keys that sign tokens.
+   * @throws ConfigError if no client could authenticate
+   */
+  check(useKeys: (url: string) => unknown): ReadonlyMap<string, string> {
     const { mechanisms } = this;
     if (mechanisms.length === 0) {
       const given = this.security.read("sasl.enabled.mechanisms") ?? "";
@@ -127,10 +134,31 @@ export class LoginSettings {
         `sasl.enabled.mechanisms is ${given}; it must contain at least one of ${knownMechanisms.join(", ")}`,
       );
     }
-    if (mechanisms.includes("PLAIN")) this.plainAccounts();
-    if (!mechanisms.includes("OAUTHBEARER")) return;
-    this.tokenRules();
-    useKeys(this.keysUrl());
+    const reasons = new Map<string, string>();
+    for (const name of this.enabled) {
+      const reason = this.whyUnserved(name, useKeys);
+      if (reason !== undefined) reasons.set(name, reason);
+    }
+    if (mechanisms.every((name) => reasons.has(name))) throw new ConfigError([...reasons.values()].join("\n"));
+    return reasons;
+  }
+
+  /** Returns the reason if the mechanism is enabled, but cannot be served. */
+  protected whyUnserved(name: string, useKeys: (url: string) => unknown): string | undefined {
+    if (!this.enabled.includes(name)) return undefined;
+    try {
+      if (name === "PLAIN") this.plainAccounts();
+      else if (name === "OAUTHBEARER") {
+        this.tokenRules();
+        useKeys(this.keysUrl());
+      } else if (!knownMechanisms.some((known) => known === name)) {
+        throw this.problem(`${name} is not supported; use ${knownMechanisms.join(", ")}`);
+      }
+      return undefined;
+    } catch (error) {
+      if (error instanceof ConfigError) return error.message;
+      throw error;
+    }
   }
 
   private problem(text: string): ConfigError {

@@ -53,13 +53,20 @@ export async function checkListenerChange(
   if (problem !== undefined) throw new ConfigError(problem);
   for (const name of served) {
     const security = listenerSecurity(config, name);
-    if (security.hasLogins) checkLogins(config, name);
+    if (security.hasLogins) checkMechanisms(name, { config, before: isOpen(name) ? current : undefined });
     if (!security.isEncrypted || isOpen(name)) continue;
     principalRulesOf(security, name);
     (await Credentials.load(tlsSettingsOfListener(name, security))).close();
   }
   // A listener that goes away frees its port first.
   for (const each of added) if (!before.some(({ port }) => port === each.port)) await checkPort(each);
+}
+
+/** A start tolerates a mechanism that cannot be served, but a change must not add one. */
+function checkMechanisms(listener: string, { config, before }: { config: Config; before: Config | undefined }): void {
+  for (const [mechanism, reason] of checkLogins(config, listener)) {
+    if (before === undefined || !checkLogins(before, listener).has(mechanism)) throw new ConfigError(reason);
+  }
 }
 
 /** The listeners for other roles and of controllers, which stay as they were at the start. */

@@ -93,6 +93,18 @@ it.each(["", "listener.name.sasl_plaintext.", "listener.name.sasl_plaintext.oaut
   },
 );
 
+it("a mechanism that cannot be served leaves the others on its listener", async () => {
+  const logins = open({ "sasl.enabled.mechanisms": "PLAIN,OAUTHBEARER,GSSAPI", ...AUDIENCE, ...ISSUER });
+  expect([...logins.unserved.keys()]).toEqual(["OAUTHBEARER", "GSSAPI"]);
+  expect(["PLAIN", "OAUTHBEARER", "GSSAPI", "SCRAM-SHA-256"].map((name) => logins.rejectionOf(name))).toEqual([
+    undefined,
+    expect.stringContaining("OAUTHBEARER needs sasl.oauthbearer.jwks.endpoint.url"),
+    expect.stringContaining("GSSAPI is not supported"),
+    undefined,
+  ]);
+  expect(await logins.begin("PLAIN", "127.0.0.1").next(Buffer.from("\0ann\0tea"))).toMatchObject({ state: "accepted" });
+});
+
 it("offers each mechanism that the check of the configuration has accepted", () => {
   expect(open({ "sasl.enabled.mechanisms": "PLAIN,scram-sha-512" }).mechanisms).toEqual(["PLAIN", "SCRAM-SHA-512"]);
 });

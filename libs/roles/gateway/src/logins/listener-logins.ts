@@ -22,10 +22,20 @@ export interface ListenerLoginsOptions extends LoginSources {
 }
 
 export class ListenerLogins extends LoginSettings {
+  /** The enabled mechanisms that could not be served when the listener opened, with the reasons. */
+  readonly unserved: ReadonlyMap<string, string>;
+
   /** @throws ConfigError if no client could authenticate */
   constructor(private readonly options: ListenerLoginsOptions) {
     super(options);
-    this.check(options.keysAt);
+    this.unserved = this.check(options.keysAt);
+  }
+
+  /** Returns what a client of this mechanism is told, if it is enabled but cannot be served. */
+  rejectionOf(mechanism: string): string | undefined {
+    const reason = this.whyUnserved(mechanism, this.options.keysAt);
+    // The error of a JAAS configuration may quote a password.
+    return reason && mechanism === "PLAIN" ? "the listener's PLAIN accounts are invalid; see the server's log" : reason;
   }
 
   /** Begins a SASL exchange. `host` is the client's host. */

@@ -24,6 +24,7 @@ function connect({ maxSessionMs = 0, expiresAtMs }: { maxSessionMs?: number; exp
   const rules: LoginRules = {
     mechanisms: ["PLAIN", "OAUTHBEARER"],
     begin,
+    rejectionOf: (mechanism) => (mechanism === "CRAM-MD5" ? "CRAM-MD5 is not supported" : undefined),
     maxSessionMs: () => maxSessionMs,
     answerVersions: ({ client }) => {
       client.softwareName = "spec";
@@ -122,6 +123,13 @@ describe("a client", () => {
     expect(refusal?.reason).toBe(
       "the client requested GSSAPI (Kerberos), which Moldau does not support; set sasl.mechanism to one of PLAIN, OAUTHBEARER",
     );
+  });
+
+  it("of an enabled mechanism that cannot be served gets the reason", async () => {
+    const { shakeHands, authenticate } = connect();
+    await shakeHands("CRAM-MD5");
+    const errorMessage = "authentication failed: CRAM-MD5 is not supported (CRAM-MD5)";
+    expect(await authenticate("\0alice\0secret")).toMatchObject({ told: { errorMessage }, ends: true });
   });
 
   it("whose token is refused has one more round, and the operator is told before it", async () => {

@@ -35,6 +35,8 @@ export interface LoginRules {
   readonly mechanisms: readonly string[];
   /** Begins a SASL exchange with one of those mechanisms. `host` is the client's address. */
   begin(mechanism: string, host: string): SaslServer;
+  /** Returns the reason if the mechanism is enabled, but cannot be served. */
+  rejectionOf?(mechanism: string): string | undefined;
   /** How long a session is valid (connections.max.reauth.ms); 0 means no limit. */
   maxSessionMs(mechanism: string): number;
   /** Why the gateway may close a connection of this user right after the authentication; undefined if it has no reason. */
@@ -83,6 +85,8 @@ interface Tokens {
   readonly startedMs: number;
   /** The session that is to be renewed. */
   readonly before: Session | undefined;
+  /** Why the mechanism cannot be served. */
+  readonly rejection: string | undefined;
 }
 
 type State =
@@ -183,18 +187,19 @@ export class Login {
     if (before !== undefined && !mayRenew(before, nowMs)) {
       return { answer: reply(KafkaError.ILLEGAL_SASL_STATE) };
     }
-    if (!mechanisms.includes(mechanism)) {
+    // Only the response to a token can carry the reason, so the handshake for such a mechanism succeeds.
+    const rejection = rules.rejectionOf?.(mechanism);
+    if (rejection === undefined && !mechanisms.includes(mechanism)) {
       const refusal = refused(notEnabled(mechanism, mechanisms), before?.account.user);
       return { answer: reply(KafkaError.UNSUPPORTED_SASL_MECHANISM), ends: true, refused: refusal };
     }
-    const server =
-      before === undefined || before.mechanism === mechanism
-        ? rules.begin(mechanism, this.host)
-        : refusing(
-            before.account.user,
-            `the client authenticated with ${before.mechanism}, and tried to reauthenticate with ${mechanism}`,
-          );
-    this.state = { at: "exchanging", mechanism, server, isRaw: request.version === 0, startedMs: nowMs, before };
+    const hasChanged = before !== undefined && before.mechanism !== mechanism;
+    const reason = hasChanged
+      ? `the client authenticated with ${before.mechanism}, and tried to reauthenticate with ${mechanism}`
+      : rejection;
+    const server = reason === undefined ? rules.begin(mechanism, this.host) : refusing(before?.account.user, reason);
+    const isRaw = request.version === 0;
+    this.state = { at: "exchanging", mechanism, server, isRaw, startedMs: nowMs, before, rejection };
     return { answer: reply(KafkaError.NONE) };
   }
 
@@ -209,7 +214,7 @@ export class Login {
     const { authBytes } = decode(request, readSaslAuthenticateRequest);
     const step = await this.step(authBytes, state);
     if (step.state === "refused") {
-      const errorMessage = `authentication failed: ${failureForClient(state.mechanism)} (${state.mechanism})`;
+      const errorMessage = `authentication failed: ${state.rejection ?? failureForClient(state.mechanism)} (${state.mechanism})`;
       const message = { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED, errorMessage };
       return { answer: encodeResponse(request, writeSaslAuthenticateResponse, message), ...this.refuse(step) };
     }
@@ -315,7 +320,7 @@ function illegalState(request: Request): Reply {
 }
 
 /** Returns an exchange that rejects its first token. Its `mechanism` is a placeholder. */
-function refusing(user: string, reason: string): SaslServer {
+function refusing(user: string | undefined, reason: string): SaslServer {
   return { mechanism: "PLAIN", next: () => refused(reason, user) };
 }
 

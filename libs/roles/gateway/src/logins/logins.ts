@@ -42,12 +42,13 @@ interface Session {
 const ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 
 /**
- * Does what `Logins.prepare` does with a configuration, without fetching keys or changing anything.
+ * Does what `Logins.prepare` does with a configuration, without fetching keys or changing anything. Returns the reason for each
+ * enabled mechanism that cannot be served.
  * @throws ConfigError
  */
-export function checkLogins(config: Config, listener: string): void {
+export function checkLogins(config: Config, listener: string): ReadonlyMap<string, string> {
   const settings = new LoginSettings({ config, listener, loginFile: () => readLoginFile(process.env) });
-  settings.check(allowedKeyUrl);
+  return settings.check(allowedKeyUrl);
 }
 
 function allowedKeyUrl(text: string): URL {
@@ -80,7 +81,7 @@ export class Logins {
    * @throws ConfigError if no client could authenticate
    */
   prepare(listener: string): number | undefined {
-    const { config, clock } = this.options.context;
+    const { config, clock, telemetry } = this.options.context;
     this.rules.delete(listener);
     if (!listenerSecurity(config, listener).hasLogins) return undefined;
     const { accounts, options } = this;
@@ -92,11 +93,14 @@ export class Logins {
       keysAt: (url) => this.keysAt(url, listener),
       nowMs: () => clock.nowMs(),
     });
+    for (const [mechanism, reason] of logins.unserved)
+      telemetry.log.warn(`${reason}. Clients of ${mechanism} are rejected`);
     this.rules.set(listener, {
       get mechanisms() {
         return logins.mechanisms;
       },
       begin: (mechanism, host) => logins.begin(mechanism as Mechanism, host),
+      rejectionOf: (mechanism) => logins.rejectionOf(mechanism),
       isRevoked: (account, mechanism) => logins.isRevoked(account, mechanism),
       maxSessionMs: (mechanism) => logins.maxSessionMs(mechanism),
       closingHint: (user) => connectionLimitHint(options.context.observer.image, `User:${user}`),

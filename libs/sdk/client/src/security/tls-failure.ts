@@ -3,6 +3,7 @@ import type { TLSSocket } from "node:tls";
 import { KafkaError } from "@moldau/base";
 import { KafkaClientError } from "../client-error";
 
+const RSA_BITS_MIN = 2048;
 const TRUST_CA_ADVICE = "set `tls.ca` (ssl.truststore.location) to the certificate of its CA";
 const CLIENT_CERTIFICATE_ADVICE =
   "give this client's certificate with `tls.cert` and `tls.key` (ssl.keystore.location)";
@@ -37,6 +38,10 @@ function reasonFor(code: string, certificate: ReturnType<TLSSocket["getPeerCerti
     case "CERT_SIGNATURE_FAILURE":
       return `its certificate was issued by "${issuer}", which is not trusted; ${TRUST_CA_ADVICE}`;
     default:
+      // OpenSSL's reason for a short key has no code in Node. Only RSA keys have a modulus.
+      if (certificate.modulus !== undefined && certificate.bits! < RSA_BITS_MIN) {
+        return `its certificate has a key of ${certificate.bits} bits; issue it again with at least ${RSA_BITS_MIN}`;
+      }
       return `its certificate was rejected (${code}); ${TRUST_CA_ADVICE}`;
   }
 }

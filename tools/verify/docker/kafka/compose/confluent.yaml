@@ -1,5 +1,6 @@
 # For cp-kafka with ZooKeeper, cp-schema-registry and cp-kafka-rest, which all start at once.
 services:
+  zookeeper: { extends: { file: zookeeper.yaml, service: zookeeper } }
   kafka:
     image: ${IMAGE}
     environment:

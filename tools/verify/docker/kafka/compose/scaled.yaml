@@ -1,5 +1,6 @@
 # Brokers of bitnami/kafka without ids, as "docker compose up --scale" starts them.
 services:
+  zookeeper: { extends: { file: zookeeper.yaml, service: zookeeper } }
   kafka:
     image: ${IMAGE}
     deploy: { replicas: 3 }

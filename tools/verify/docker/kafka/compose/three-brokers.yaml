@@ -7,6 +7,7 @@ x-broker: &broker
   KAFKA_GROUP_INITIAL_REBALANCE_DELAY_MS: 0
 
 services:
+  zookeeper: { extends: { file: zookeeper.yaml, service: zookeeper } }
   kafka:
     image: ${IMAGE}
     environment: { <<: *broker, KAFKA_BROKER_ID: 1, KAFKA_ADVERTISED_LISTENERS: "PLAINTEXT://kafka:9092" }

@@ -1,9 +1,7 @@
 # Two brokers that could each create a cluster, and that have different names for one ZooKeeper.
 services:
   zookeeper:
-    image: ${IMAGE}
-    command: sleep infinity
-    healthcheck: { test: [CMD, "true"], interval: 1s }
+    extends: { file: zookeeper.yaml, service: zookeeper }
     networks: { default: { aliases: [zoo1] } }
   kafka:
     image: ${IMAGE}
