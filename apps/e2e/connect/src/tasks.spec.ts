@@ -155,13 +155,13 @@ describe("a source", () => {
     expect(await fixture.numbers("keyed")).toEqual([1]);
   });
 
-  test.concurrent("in a new group, commits records without an offset before Kafka would abort them", async () => {
+  test.concurrent("in a new group, fails instead of committing records without an offset", async () => {
     const endless = { count: "1000000", "offset.every": "1000000", "pause.ms": "100" };
     const properties = source("keyless", { ...endless, "producer.override.transaction.timeout.ms": "6000" });
-    const { task } = fixture.start(fixture.runtime({}, undefined, { isNewGroup: true }), properties);
-    await eventually(async () => expect(await fixture.numbers("keyless")).toContain(0));
+    const { task, failure } = fixture.start(fixture.runtime({}, undefined, { isNewGroup: true }), properties);
+    expect(await failure()).toMatch(/has given no offset.*Raise producer\.override\.transaction\.timeout\.ms/);
     await task.stop();
-    expect(fixture.logs).toContainEqual(expect.stringMatching(/keyless.*has given no offset/));
+    expect(await fixture.numbers("keyless")).toEqual([]);
   });
 
   test.concurrent("delivers exactly once, although its thread ends between two offsets", async () => {

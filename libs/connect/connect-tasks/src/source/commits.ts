@@ -3,7 +3,14 @@
 // like offsets, together with the next one.
 import { assert, timerMs } from "@moldau/base";
 import { createProducer, createTransactionalProducer } from "@moldau/client";
-import { formatJson, type OffsetState, type Position, type SourceConnector, type SourceItem } from "@moldau/connect";
+import {
+  ConfigError,
+  formatJson,
+  type OffsetState,
+  type Position,
+  type SourceConnector,
+  type SourceItem,
+} from "@moldau/connect";
 import { boundaryIntervalMs, type Connector } from "../connector/connector";
 import type { Task } from "../connector/task";
 import { isState, type OffsetStore, partitionId } from "./offset-store";
@@ -155,6 +162,8 @@ export function transactionalIdOf({ name, scope }: Connector, taskId: number): s
 
 /** A commit stalls the source for two round trips, so a busy source commits several batches together. */
 const POLL_INTERVAL_MS = 100;
+/** The share of the transaction timeout for which a source may go without a boundary. */
+const OPEN_SHARE_MAX = 0.9;
 
 /**
  * Writes records and offsets in transactions.
@@ -172,14 +181,13 @@ export class TransactionalCommits implements Commits {
   private readonly pending;
   private readonly producer;
   private readonly intervalMs: number;
-  /** How long a transaction waits for a boundary. There is no limit if a setting asks for exactly-once delivery. */
-  private readonly openMsMax: number;
   private readonly needsOffset: boolean;
   private readonly hasConnectorBoundaries: boolean;
   private state: "closed" | "open" | "committing" = "closed";
   private committed: Promise<void> = Promise.resolve();
   private committedMs = -Infinity;
   private begunMs = 0;
+  private batchEndedMs = 0;
   private timer: NodeJS.Timeout | undefined;
   private isDue = false;
   /** The records in the transaction are exactly those before its offsets. */
@@ -207,11 +215,6 @@ export class TransactionalCommits implements Commits {
     const boundary = common["transaction.boundary"];
     this.intervalMs = boundary === "interval" ? boundaryIntervalMs(common, scope) : POLL_INTERVAL_MS;
     this.hasConnectorBoundaries = boundary === "connector";
-    const isAskedFor =
-      scope.worker.config["exactly.once.source.support"] !== undefined ||
-      common["exactly.once.support"] === "required" ||
-      boundary !== "poll";
-    this.openMsMax = isAskedFor ? Infinity : clients.transactionTimeoutMs / 2;
     // A source that does not declare exactly-once may never give an offset, so its transactions cannot wait for one.
     this.needsOffset = plugin.exactlyOnce?.(context.config) ?? false;
   }
@@ -235,18 +238,27 @@ export class TransactionalCommits implements Commits {
 
   after(item: SourceItem, endsBatch: boolean): Promise<void> | undefined {
     this.pending.add(item);
-    this.isAtBoundary = this.endsAtBoundary(item) || (endsBatch && this.isOverdue());
+    this.isAtBoundary = this.endsAtBoundary(item);
+    if (endsBatch) this.checkAge();
     this.canCommit = this.isAtBoundary && (endsBatch || this.hasConnectorBoundaries);
     return this.isDue && this.canCommit ? this.commit() : undefined;
   }
 
-  /** Kafka would abort a transaction that is open for too long, and the source would never get past those records. */
-  private isOverdue(): boolean {
-    if (performance.now() - this.begunMs < this.openMsMax) return false;
-    this.task.connector.scope.log.warn(
-      "The source has given no offset for half of producer.override.transaction.timeout.ms, so a restart before the next one repeats records.",
+  /**
+   * Kafka aborts a transaction that is open for too long, so each restart would fail at the same records. A transaction that has
+   * stood still, as in an outage, is left to that abort.
+   */
+  private checkAge(): void {
+    const timeoutMs = this.task.connector.clients.transactionTimeoutMs;
+    const [nowMs, previousMs] = [performance.now(), Math.max(this.batchEndedMs, this.begunMs)];
+    this.batchEndedMs = nowMs;
+    if (this.isAtBoundary || nowMs - this.begunMs < OPEN_SHARE_MAX * timeoutMs || nowMs - previousMs > timeoutMs / 2)
+      return;
+    const key = "producer.override.transaction.timeout.ms";
+    throw new ConfigError(
+      `The source has given no offset for almost ${timeoutMs} ms, as in the snapshot of a large table without a key, and Kafka would abort its transaction. Raise ${key}, and beyond 15 minutes also the cluster's transaction.max.timeout.ms, or give the table a key.`,
+      { key },
     );
-    return true;
   }
 
   private endsAtBoundary(item: SourceItem): boolean {
