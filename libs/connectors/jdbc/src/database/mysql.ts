@@ -91,6 +91,7 @@ class Mysql implements Database {
   readonly name: string;
   scaleMax = SCALE_MAX;
   private isMariadb = false;
+  private checksForeignKeys = true;
   /** Fails the running statement. The driver does not do that after `destroy`, or while it streams a result. */
   private interrupt: ((error: Error) => void) | undefined;
 
@@ -139,7 +140,9 @@ class Mysql implements Database {
   }
 
   async execute(sql: string): Promise<number> {
-    const result = await this.query<mysql.ResultSetHeader | unknown[]>(sql);
+    const result = await this.query<mysql.ResultSetHeader | unknown[]>(
+      this.checksForeignKeys ? sql : this.withoutForeignKeys(sql),
+    );
     return Array.isArray(result) ? result.length : result.affectedRows;
   }
 
@@ -220,8 +223,18 @@ class Mysql implements Database {
     return keys;
   }
 
-  async checkForeignKeys(isOn: boolean): Promise<void> {
-    await this.query(`SET foreign_key_checks = ${isOn ? "DEFAULT" : 0}`);
+  checkForeignKeys(isOn: boolean): Promise<void> {
+    this.checksForeignKeys = isOn;
+    return Promise.resolve();
+  }
+
+  /** MySQL has no setting that ends with a transaction, so each statement turns the checks off for itself. */
+  private withoutForeignKeys(sql: string): string {
+    return sql.replace(/^\s*(INSERT|UPDATE|DELETE)\b/, (verb) =>
+      this.isMariadb
+        ? `SET STATEMENT foreign_key_checks = 0 FOR ${verb}`
+        : `${verb} /*+ SET_VAR(foreign_key_checks = OFF) */`,
+    );
   }
 
   async lock(digest: string, { waits }: { waits: boolean }): Promise<Lock | undefined> {

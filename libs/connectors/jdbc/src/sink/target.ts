@@ -94,7 +94,7 @@ export class Target {
     }
   }
 
-  /** In MySQL, a rollback does not undo the setting. */
+  /** For MySQL, the connection remembers the choice, and a rollback does not undo it. */
   async restoreChecks(): Promise<void> {
     if (this.mayIgnoreKeys) await this.database.checkForeignKeys(true);
   }
