@@ -5,7 +5,7 @@ type Row = readonly [name: string, file: string, find: string, replace: string];
 
 const faults: Readonly<Record<string, readonly Row[]>> = {
   postgresql: [
-    ["large-values-are-not-read-again", "postgres/src/stream/reselect.ts", '=== "reselect"', '=== "placeholder"'],
+    ["large-values-are-not-read-again", "postgres/src/stream/reselect.ts", "after.includes(undefined) &&", "false &&"],
     ["deferrable-key-is-deleted", "postgres/src/stream/reselect.ts", "table.current.isKeyDeferrable", "false"],
     ["snapshot-ignores-row-filter", "postgres/src/catalog/tables.ts", "[rowFilter, ...conditions]", "conditions"],
     ["snapshot-ignores-column-list", "postgres/src/catalog/tables.ts", "numbers?.includes(number) ??", ""],

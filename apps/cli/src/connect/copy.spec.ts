@@ -9,7 +9,7 @@ import { fakeTerminal } from "../testing/fake-terminal";
 
 type Keys = Record<string, string>;
 
-const [POSTGRES, MYSQL] = ["postgresql://app@db/shop", "mysql://app@db/shop"];
+const POSTGRES = "postgresql://app@db/shop";
 const ADDED_KEYS = /capture|source\.connector|propagate|source\.types|isolate/;
 
 const stored = new Map<string, Keys>();
@@ -50,8 +50,8 @@ async function moldau(args: string[], files: Keys = {}) {
   return { exitCode, out: terminal.out().toString(), err: terminal.err() };
 }
 
-async function copy(options: string, { source = POSTGRES, files = {} as Keys } = {}) {
-  const words = ["connect", "copy", source, "postgresql://app@dw/reports", "--name", "c", "--no-wait"];
+async function copy(options: string, { files = {} as Keys } = {}) {
+  const words = ["connect", "copy", POSTGRES, "postgresql://app@dw/reports", "--name", "c", "--no-wait"];
   const result = await moldau([...words, ...(options.match(/\S+/g) ?? [])], files);
   expect(result).toMatchObject({ exitCode: 0 });
   return result;
@@ -81,15 +81,14 @@ it.each([
 });
 
 it.each([
-  ["offset.mismatch.strategy", "trust_offset", POSTGRES],
-  ["errors.tolerance", "none", POSTGRES],
-  ["topic.creation.default.retention.ms", "-1", POSTGRES],
-  ["provide.cascade.metadata", "false", MYSQL],
-])("creates and prints a capture with %s=%s, and warns", async (key, value, source) => {
+  ["offset.mismatch.strategy", "trust_offset"],
+  ["errors.tolerance", "none"],
+  ["topic.creation.default.retention.ms", "-1"],
+])("creates and prints a capture with %s=%s, and warns", async (key, value) => {
   const options = `--source-config ${key}=${value}`;
-  expect((await copy(options, { source })).err).toContain(`the source is a capture, which overrides ${key}`);
+  expect((await copy(options)).err).toContain(`the source is a capture, which overrides ${key}`);
   expect(isCapture()).toBe(true);
-  expect((await copy(`${options} --print`, { source })).out).toContain('capture: "true"');
+  expect((await copy(`${options} --print`)).out).toContain('capture: "true"');
 });
 
 it("keeps truncate events out of the compacted topics of a former capture", async () => {

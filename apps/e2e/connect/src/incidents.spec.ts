@@ -129,6 +129,19 @@ it("a file that was replaced while its source was stopped", async () => {
   await cluster.waitForRecords(name, 2, { timeoutMs: 90_000 });
 });
 
+it("a line that is completed after it was read", async () => {
+  const [name, file] = ["split", join(folder, "split")];
+  writeFileSync(file, "be");
+  const keys = { "connector.class": "FileStreamSource", topic: name, file, ...STRINGS };
+  await configure(name, { ...keys, "last.line.wait.ms": "0" });
+  await cluster.waitForRecords(name, 1, { timeoutMs: 90_000 });
+  writeFileSync(file, "gin\n", { flag: "a" });
+  await remedied("split-line", openIncidents(admin, name), async () => {
+    await configure(name, { ...keys, "last.line.wait.ms": "3600000" });
+    await acknowledge(name);
+  });
+});
+
 it("a sink that is moved back to records whose files are gone", async () => {
   const [name, directory] = ["rewound", join(folder, "lake")];
   mkdirSync(directory);

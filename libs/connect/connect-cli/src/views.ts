@@ -52,6 +52,8 @@ export interface Verification {
   readonly copy: string;
   readonly columns: readonly string[];
   readonly extraColumns?: Readonly<Record<"dropped" | "others", readonly string[]>> | undefined;
+  /** The columns whose type is not the one that the copy would give them. */
+  readonly otherTypes?: readonly Readonly<Record<"column" | "found" | "expected", string>>[] | undefined;
   readonly rows: Readonly<Record<"equal" | "changing" | "missing" | "extra" | "different", number>>;
   readonly differences: readonly { readonly kind: string; readonly key: string; readonly columns: readonly string[] }[];
   readonly repaired?: Readonly<Record<"written" | "deleted", number>>;
@@ -145,7 +147,7 @@ export function isEqual(verification: Verification): boolean {
 }
 
 export async function verificationText(
-  { copy, columns, extraColumns, rows, differences, repaired, note }: Verification,
+  { copy, columns, extraColumns, otherTypes = [], rows, differences, repaired, note }: Verification,
   { connector, name, sink }: { connector: string; name: string; sink: string | undefined },
 ): Promise<string> {
   const { equal, changing, missing, extra, different } = rows;
@@ -163,6 +165,9 @@ export async function verificationText(
       ? [`To change only these rows, including the extra ones, run this command with --repair.`]
       : []),
     ...(extraColumns?.others.length ? [`Only the copy has these columns: ${extraColumns.others.join(", ")}.`] : []),
+    ...otherTypes.map(
+      ({ column, found, expected }) => `The copy's column ${column} is ${found} instead of ${expected}.`,
+    ),
     ...(dropped ? [dropped] : []),
     ...(note ? [note] : []),
   ]

@@ -228,6 +228,8 @@ export interface Verification {
   readonly columns: readonly string[];
   /** The columns that only the copy has. It differs from its table if the source has `dropped` one. */
   readonly extraColumns?: Readonly<Record<"dropped" | "others", readonly string[]>> | undefined;
+  /** The columns whose type is not the one that the copy would give them. */
+  readonly otherTypes?: readonly Readonly<Record<"column" | "found" | "expected", string>>[] | undefined;
   /** `changing` rows had an event during the comparison, which explains their difference. */
   readonly rows: Readonly<Record<"equal" | "changing" | RowDifference["kind"], number>>;
   /** The list has at most 100 differences. */

@@ -4,6 +4,7 @@ import { reportToCluster } from "@moldau/services-kit";
 import type { Herder } from "./herder/herder";
 import { connectorStatusView, taskStatusView } from "./http/views";
 import type { StoredConnector } from "./state/config-state";
+import { keptDefaultsOf } from "./state/convert-connector";
 import { taskIdOf } from "./state/task-id";
 
 /** A task is reported as retrying only after an outage of this length, because a few retries are normal. */
@@ -58,6 +59,7 @@ function workloadOf(herder: Herder, connector: StoredConnector): WorkloadReport 
     rate: sum("recordsPerSecond"),
     lagSeconds: lags.length === 0 ? undefined : Math.max(...lags),
     errors: sum("skipped") + sum("retries") + sum("restarts"),
+    formerDefaults: keptDefaultsOf(herder, connector),
     ...stateOf(herder, connector, localStatistics),
   };
 }

@@ -42,6 +42,8 @@ export interface ChangeCaptureOptions {
 
 /** Read, create, update, delete and truncate, as in `skipped.operations`. */
 const ALL_OPERATIONS = ["r", "c", "u", "d", "t"];
+/** The values of `snapshot.mode` with which the existing rows are read. */
+const READS_ROWS = /^\s*(initial|initial_only|always|when_needed)?\s*$/i;
 const WARNINGS_MAX = 10;
 const SILENT = { connectorName: "", log: { debug() {}, info() {}, warn() {} } };
 
@@ -72,7 +74,6 @@ export class ChangeCapture {
   private readonly mapColumn: ReturnType<typeof columnMappers>;
   private readonly overrides: ReadonlyMap<string, string>;
   private readonly placeholder: Placeholder;
-  private readonly warnOnce: (message: string) => void;
   private time = eventTime(0);
   private heartbeatDueMs = 0;
 
@@ -93,13 +94,19 @@ export class ChangeCapture {
     this.placeholder = new Placeholder(properties[textKey]?.trim() || placeholderKey[textKey].default);
     const context = { ...SILENT, ...options.context, config, properties };
     const warned = new Set<string>();
-    this.states = new TableStates(context);
+    this.states = new TableStates(
+      context,
+      (name) =>
+        !READS_ROWS.test(properties["snapshot.mode"] ?? "") ||
+        !this.includes.snapshot(name) ||
+        this.overrides.has(name),
+    );
     this.hiddenColumns = new HiddenColumns(config["column.exclude.list"], properties, context.state);
-    this.warnOnce = (message) => {
+    const warnOnce = (message: string): void => {
       if (!warned.has(message)) context.log.warn(message);
       warned.add(message);
     };
-    this.mapColumn = columnMappers(config, properties, this.warnOnce);
+    this.mapColumn = columnMappers(config, properties, warnOnce);
     this.overrides = snapshotOverrides(config["snapshot.select.statement.overrides"], properties);
   }
 
@@ -195,7 +202,7 @@ export class ChangeCapture {
 
   /**
    * Returns the builder of the table's events. Call it again when the columns change.
-   * @throws ConfigError if two columns get the same field name, or a mask cannot hide its column
+   * @throws ConfigError if two columns get the same field name, or a mask or an exclusion cannot hide its column
    */
   table(table: Table): TableEvents {
     const { config } = this;
@@ -215,7 +222,9 @@ export class ChangeCapture {
           `${column} is masked, but the keys of records would show it. ${remedy}, or remove the mask.`,
         );
       if (!this.hasIncludeList("column") && !valueFields.some((field) => field.index === index))
-        this.warnOnce(`${column} is excluded from values, but remains in the keys of records. ${remedy}.`);
+        throw new ConfigError(
+          `${column} is excluded, but the keys of records would show it. ${remedy}, or remove the exclusion. To leave it out only of values, use column.include.list.`,
+        );
     }
     if (new Set(valueFields.map((field) => field.name)).size < valueFields.length) {
       const key = "field.name.adjustment.mode";
@@ -267,7 +276,7 @@ export class ChangeCapture {
             table.columns.map((column) => column.name),
           ),
         onFirstEvent: () =>
-          this.states.repairs?.noteKeySchema(
+          this.states.repairs.noteKeySchema(
             table,
             JSON.stringify(keySchema, (_, value: unknown) => (typeof value === "bigint" ? String(value) : value)),
           ),

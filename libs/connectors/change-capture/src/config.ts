@@ -192,13 +192,6 @@ export const changeCaptureConfig = {
     documentation:
       "Whether the connector is a capture, which keeps its topics equal to its tables. `moldau capture create` and `adopt` set it.",
   },
-  "stale.rows.handling.mode": {
-    type: "string",
-    values: ["report", "snapshot"],
-    default: "snapshot",
-    documentation:
-      "If rows have changed without events, as in a migration or a truncation, `snapshot` writes the events that repair the topic. `report` only opens an incident.",
-  },
   "incompatible.schema.handling.mode": {
     type: "string",
     values: ["fail", "relax"],
@@ -261,6 +254,7 @@ export const changeCaptureKeys = {
     "sanitize.field.names": ["false"],
 
     "sourceinfo.struct.maker": [],
+    "stale.rows.handling.mode": ["snapshot"],
     "table.ignore.builtin": ["true"],
     "topic.heartbeat.name": [],
 

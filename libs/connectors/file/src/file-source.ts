@@ -5,10 +5,12 @@ import {
   DataError,
   defineSource,
   type Position,
+  reportIncident,
   Schemas,
   type SourceContext,
   type SourceItem,
 } from "@moldau/connect";
+import { incident } from "@moldau/problems";
 import { FollowedFiles, type Step } from "./followed-files";
 import { LINE_BYTES_MAX } from "./line-reader";
 
@@ -34,7 +36,8 @@ const keys = {
     default: 30_000,
     min: 0,
     importance: "low",
-    documentation: "A last line without a line break is read when the file has not changed for this long.",
+    documentation:
+      "A last line without a line break is read when the file has not changed for this long, and no program is known to have it open for writing.",
   },
   "rotate.wait.ms": {
     type: "long",
@@ -106,11 +109,7 @@ function exists(path: string): Promise<boolean> {
 function itemOf({ line, offset: sourceOffset }: Step, sourcePartition: Position, context: Context): SourceItem {
   const { topic, file } = context.config;
   if (line?.sent === "whole") return { sourcePartition, sourceOffset };
-  if (line?.sent === "part") {
-    context.log.warn(
-      `The last line of ${file} has changed after it was read, so the topic has both forms. If its writer pauses within lines, raise last.line.wait.ms.`,
-    );
-  }
+  if (line?.sent === "part") reportIncident(context.log, incident("split-line", { file, position: line.end }));
   if (line?.text !== undefined) return { topic, value: line.text, valueSchema, sourcePartition, sourceOffset };
   if (line) {
     const problem = `is not valid text, or has more than ${LINE_BYTES_MAX} bytes. Save the file as UTF-8`;

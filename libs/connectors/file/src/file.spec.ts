@@ -1,8 +1,10 @@
 import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, utimesSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ConfigError, type SourceHarness, testSink, testSource } from "@moldau/connect";
 import { fileSink, fileSource } from "./index";
+import { LineReader } from "./line-reader";
 
 const folder = mkdtempSync(join(tmpdir(), "moldau-file-"));
 const file = join(folder, "lines.txt");
@@ -53,6 +55,22 @@ it("reads the last line of a file that was finished long ago", async () => {
   expect(await take(source, 2)).toEqual(["a", "b"]);
   await source.close();
 });
+
+(process.platform === "linux" ? it : it.skip)(
+  "waits for the rest of a line while its writer has the file open",
+  async () => {
+    await using writer = await open(file, "w");
+    await writer.write("a\nb");
+    const reader = (await LineReader.open(file, { position: 0 }))!;
+    await reader.read();
+    expect(await reader.hasFinalLine()).toBe(false);
+    await writer.close();
+    const clock = jest.spyOn(performance, "now").mockReturnValue(Infinity);
+    expect(await reader.hasFinalLine()).toBe(true);
+    clock.mockRestore();
+    await reader.close();
+  },
+);
 
 it.each([
   ["\r\nc\n", ["c"], 0],

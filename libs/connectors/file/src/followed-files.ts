@@ -76,7 +76,7 @@ export class FollowedFiles {
     if (await this.openNewer()) return [{ offset: this.offset() }];
     const { current, context } = this;
     if (!current || (await current.quietMs()) < context.config["last.line.wait.ms"]) return undefined;
-    const line = current.takePartialLine();
+    const line = (await current.hasFinalLine()) ? current.takePartialLine() : undefined;
     return line && [{ line, offset: this.offset() }];
   }
 

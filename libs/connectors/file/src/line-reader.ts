@@ -6,6 +6,7 @@
 import { type FileHandle, open } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { type Bookmark, checksumOf, type Sample, SAMPLE_BYTES, sampleAt } from "./bookmark";
+import { hasOpenWriter } from "./open-writers";
 
 export interface Line {
   /** Where reading continues after a restart. */
@@ -22,6 +23,7 @@ export interface Line {
 export const LINE_BYTES_MAX = 16 << 20;
 const CHUNK_BYTES = 256 << 10;
 const OBSERVED_MS_MIN = 1_000;
+const WRITER_TEST_MS = 5_000;
 
 const ENCODINGS = [
   { name: "utf-8", mark: [0xef, 0xbb, 0xbf], lf: [10], cr: [13] },
@@ -47,6 +49,7 @@ export class LineReader {
   activeMs = performance.now();
   /** When the last read reached the end of the file, or -Infinity if it did not. */
   endReachedMs = -Infinity;
+  private writerTestDueMs = 0;
 
   private constructor(
     private readonly file: FileHandle,
@@ -87,6 +90,19 @@ export class LineReader {
     if (line.sent === "whole") return undefined;
     this.bookmark = { ...this.bookmark, sent: crc32(line.text ?? line.bytes) };
     return { ...line, bookmark: this.bookmark, end: this.position };
+  }
+
+  /** Whether there is a last line without a line break that has not been returned, and that no writer can still complete. */
+  async hasFinalLine(): Promise<boolean> {
+    if (this.rest.length === 0 && !this.isTooLong) return false;
+    if (performance.now() < this.writerTestDueMs || this.lineOf(this.rest, this.bookmark).sent === "whole")
+      return false;
+    if (await hasOpenWriter(this.file.fd)) {
+      this.writerTestDueMs = performance.now() + WRITER_TEST_MS;
+      return false;
+    }
+    // A writer may have completed the line just before it closed the file.
+    return (await this.file.stat()).size === this.position;
   }
 
   /** How long the file has not changed. Its own time counts too, unless it is being written, because that clock can differ. */

@@ -56,7 +56,7 @@ export const mysqlConfig = {
     values: ["minimal", "minimal_percona", "minimal_percona_no_table_locks", "extended", "none"],
     documentation:
       "With `none`, MySQL is not locked when a snapshot starts, and changes made at that moment can appear twice. " +
-      "All other values block writes only until the binlog position is known. The default is `none` if all tables have keys and the connector repairs its topics. MariaDB and captures need no lock.",
+      "All other values block writes only until the binlog position is known. The default is `none` if all tables have keys. MariaDB and captures need no lock.",
   },
   "snapshot.initial.incremental": {
     type: "boolean",
@@ -89,12 +89,11 @@ export const mysqlConfig = {
   },
   "zero.date.handling.mode": {
     type: "string",
-    values: ["report", "substitute"],
-    default: "report",
+    values: ["substitute"],
     importance: "low",
     documentation:
-      "With `report`, a date such as `1985-00-00`, or a zero date in a `NOT NULL` column, makes its row a bad record. " +
-      "With `substitute`, it becomes null, the column's default or the epoch, as in Debezium.",
+      "As in Debezium, a date such as `1985-00-00`, or a zero date in a `NOT NULL` column, becomes null, the column's default or the epoch. " +
+      "Without this key, its row is a bad record.",
   },
   "include.schema.changes": {
     type: "boolean",

@@ -1,6 +1,6 @@
 // A task: a snapshot if the mode and the offset call for one, and then the binlog.
 import type { SourceItem } from "@moldau/connect";
-import { IncrementalSnapshots, reportMissedChanges } from "@moldau/connectors-change-capture";
+import { IncrementalSnapshots } from "@moldau/connectors-change-capture";
 import { dumpTransactions, PositionLostError } from "./binlog/dump";
 import { lineageOf, replacedBinlog, withFileId } from "./binlog/lineage";
 import { ChangeStream } from "./capture/change-stream";
@@ -17,11 +17,13 @@ import { unloggedChanges } from "./server/unlogged-changes";
 import { describeTables, readSnapshot } from "./snapshot/read-snapshot";
 import { TableChunks } from "./snapshot/table-chunks";
 
+const MISSED_LOG = "The capture has missed a part of the database's log";
+
 /**
  * Runs the task of the MySQL connector. If the server has purged the binlog at the stored offset, a capture (a connector with
  * `capture=true`, which keeps its topics equal to its tables) continues at the end and repairs its topics. With
- * snapshot.mode=when_needed, any other connector takes a new snapshot. After a failover or a restore, each connector that can
- * repair its topics does so.
+ * snapshot.mode=when_needed, any other connector takes a new snapshot, and then deletes the rows that it lacked. After a failover
+ * or a restore, each connector repairs its topics.
  */
 export async function* readChanges(context: ReadContext, connector: Flavor): AsyncGenerator<SourceItem[]> {
   const selection = createSelection(context, connector);
@@ -47,25 +49,20 @@ export async function* readChanges(context: ReadContext, connector: Flavor): Asy
     const { repairs } = selection.capture.states;
     const lineage = offset && continuesFrom(context.config, offset) ? await lineageOf(task, offset) : "same";
     // The topics can also have changes from after the offset.
-    if (lineage !== "same") repairs?.suspectAll("The database may have lost its last commits");
+    if (lineage !== "same") repairs.suspectAll("The database may have lost its last commits");
     try {
       if (lineage === "replaced") throw replacedBinlog(offset!);
       yield* readFrom(task, offset);
     } catch (error) {
       const isRepaired =
         context.config.capture || (lineage !== "same" && context.config["snapshot.mode"] === "initial");
-      if (error instanceof PositionLostError && repairs && isRepaired) {
-        context.log.warn(`The tables are compared with their topics, and repaired. ${error.message}`);
-        repairs.suspectAll("The capture has missed a part of the database's log");
-        return yield* readFrom(task, yield* startWithoutRows(task));
-      }
-      if (!(error instanceof PositionLostError) || context.config["snapshot.mode"] !== "when_needed") throw error;
-      reportMissedChanges(
-        context.log,
-        `A new snapshot starts. Rows that were deleted meanwhile get no events. ${error.message}`,
-        { ifChanged: true },
+      const takesNewSnapshot = context.config["snapshot.mode"] === "when_needed";
+      if (!(error instanceof PositionLostError) || !(isRepaired || takesNewSnapshot)) throw error;
+      context.log.warn(
+        `${isRepaired ? "" : "A new snapshot starts. "}The tables are compared with their topics, and repaired. ${error.message}`,
       );
-      yield* readFrom(task, undefined);
+      repairs.suspectAll(MISSED_LOG, { isGap: true });
+      yield* readFrom(task, isRepaired ? yield* startWithoutRows(task) : undefined);
     }
   } catch (error) {
     // Stopping a task closes its connections.
@@ -82,10 +79,8 @@ function continuesFrom({ "snapshot.mode": mode }: ReadContext["config"], offset:
 async function* readFrom(task: Task, offset: Offset | undefined): AsyncGenerator<SourceItem[]> {
   const { context, settings } = task;
   const { config } = context;
-  if (offset && config["snapshot.mode"] === "always")
-    context.log.warn(
-      "With snapshot.mode=always, rows that were deleted while the task was stopped may get no events, so copies keep them.",
-    );
+  // The new snapshot has no events for the rows that were deleted while the task was stopped.
+  if (offset && config["snapshot.mode"] === "always") task.selection.capture.states.repairs.suspectAll(MISSED_LOG);
   let start: Offset;
   if (!takesSnapshot(config)) start = offset ? { ...offset, snapshot: undefined } : yield* startWithoutRows(task);
   else if (offset?.snapshot) start = yield* readSnapshot(task, offset);

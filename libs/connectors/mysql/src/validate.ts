@@ -1,6 +1,5 @@
 // Tests the connection, the server's settings and the account's privileges. It takes no lock and changes nothing.
 import { ConfigError } from "@moldau/connect";
-import { repairsTopics } from "@moldau/extensions";
 import { dumpBinlog } from "./binlog/dump";
 import { createSelection } from "./capture/selection";
 import { type ConnectorContext, type Flavor, takesSnapshot } from "./config";
@@ -21,6 +20,10 @@ const CHECKED_TABLES_MAX = 100;
 export async function validate(context: ConnectorContext, connector: Flavor): Promise<void> {
   const { config } = context;
   const selection = createSelection(context, connector);
+  if (config["snapshot.initial.incremental"] && config["snapshot.mode"] === "initial_only") {
+    const key = "snapshot.initial.incremental";
+    throw new ConfigError(`${key} needs the binlog, which initial_only does not read. Remove the key.`, { key });
+  }
   const connection = await connect(context).catch((cause: unknown) => {
     if (!(cause instanceof UnreachableError)) throw cause;
     const message = `${cause.message} Check database.hostname and database.port, and that the server is running.`;
@@ -60,8 +63,7 @@ export async function validate(context: ConnectorContext, connector: Flavor): Pr
         if (!hasErrno(cause, Errno.noSuchTable)) throw cause;
       });
     }
-    const repairs = repairsTopics(context.properties);
-    if (settings.flavor === "mysql" && (await needsLock({ context, catalog, selection }, { repairs })))
+    if (settings.flavor === "mysql" && (await needsLock({ context, catalog, selection })))
       await checkLockPrivilege(connection);
   } finally {
     connection.close();

@@ -84,7 +84,7 @@ export const postgresConfig = {
     values: ["all_tables", "filtered", "no_tables", "disabled"],
     documentation:
       "How a missing publication is created. `filtered` publishes the captured tables, and keeps the list up to date. " +
-      "The default is `filtered` if a list selects schemas or tables, and otherwise `all_tables`; it changes no publication that you have created.",
+      "The default is like `filtered`, but changes no publication that you have created, and leaves out a table whose updates would then fail, unless `table.include.list` is set.",
   },
   "publish.via.partition.root": {
     type: "boolean",
@@ -156,12 +156,12 @@ export const postgresConfig = {
     default: true,
     documentation: "Whether columns of other types are included, as the bytes of their text. Debezium leaves them out.",
   },
-  "unavailable.value.handling.mode": {
-    type: "string",
-    values: ["reselect", "placeholder"],
-    default: "reselect",
+  "provide.base.types": {
+    type: "boolean",
+    default: true,
+    importance: "low",
     documentation:
-      "Whether a large (TOAST) value that an update did not change is read from the table, or replaced as in Debezium.",
+      "Whether the schemas of a capture name ranges and types without a mapping, so that SQL does not take them for text.",
   },
   "unavailable.value.placeholder": {
     type: "string",
@@ -225,6 +225,7 @@ export const postgresKeys = {
     "replica.identity.autoset.values": [],
     "slot.stream.params": [],
     "snapshot.query.mode": ["select_all"],
+    "unavailable.value.handling.mode": ["reselect"],
     "xmin.fetch.interval.ms": ["0"],
   },
 } as const satisfies Configurable;

@@ -92,20 +92,22 @@ async function* readFrom(
     const conflict = stored === undefined ? await slotConflict(connection, config) : undefined;
     if (conflict) throw new ConfigError(conflict, { key: "slot.name" });
     const isRestored = stored && slot && (await hasOtherCommits(connection, config, { stored, slot }));
-    const repairs = capture.states.repairs !== undefined;
-    const state = { config, stored, slot, ...server, hasOtherCommits: isRestored ?? false, repairs };
+    const state = { config, stored, slot, ...server, hasOtherCommits: isRestored ?? false };
     const plan = planStart(state);
     const isNew = stored === undefined || (plan.takesSnapshot && !stored.snapshot);
     const added = await reviewPublication(scope, connection, isNew ? "first-start" : "restart");
     if (!isNew) readAddedTables(scope, added, snapshots);
     return { slot, plan, isInDoubt: mayHaveLostCommits(state, context) };
   });
-  if (plan.kind === "repair") {
+  const { repairs } = capture.states;
+  // A new snapshot has no events for the rows that were deleted meanwhile, so it needs the comparison too.
+  if (plan.warning && plan.kind !== "continue") {
     context.log.warn(`${plan.warning} The tables are compared with their topics, and repaired.`);
-    capture.states.repairs?.suspectAll("The capture has missed a part of the database's log");
-  } else if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
-  if (isInDoubt && plan.kind !== "repair")
-    capture.states.repairs?.suspectAll("The database may have lost its last commits");
+    repairs.suspectAll("The capture has missed a part of the database's log", { isGap: true });
+  } else {
+    if (plan.warning) reportMissedChanges(context.log, plan.warning, { ifChanged: true });
+    if (isInDoubt) repairs.suspectAll("The database may have lost its last commits");
+  }
 
   const resumed = plan.kind === "continue" ? { ...plan.from, timeline } : undefined;
   if (resumed && !plan.takesSnapshot) {

@@ -39,16 +39,15 @@ describe("planStart", () => {
   });
 
   it("repairs after a failover or a restore, but only a capture does after other gaps", () => {
-    const repairs = true;
     for (const state of [
       { stored: storedOn("a", 1, 201) },
       { stored: storedOn("a", 1), slot: undefined },
       { hasOtherCommits: true },
     ])
-      expect(plan({ ...state, repairs }).kind).toBe("repair");
+      expect(plan(state).kind).toBe("repair");
     for (const state of [{ stored: storedOn("b", 2) }, { slot: undefined }]) {
-      expect(() => plan({ ...state, repairs })).toThrow("not available");
-      expect(plan({ ...state, repairs }, { capture: "true" }).kind).toBe("repair");
+      expect(() => plan(state)).toThrow("not available");
+      expect(plan(state, { capture: "true" }).kind).toBe("repair");
     }
   });
 
@@ -72,7 +71,7 @@ describe("planStart", () => {
     [/other commits/, { hasOtherCommits: true }],
     [/recreated/, { slot: { ...slot, confirmedLsn: 201 } }],
   ])("reports lost changes: %s", (cause, state) => {
-    expect(() => plan(state)).toThrow(cause);
+    expect(() => plan(state, { "snapshot.mode": "no_data" })).toThrow(cause);
     const renewed = plan(state, { "snapshot.mode": "when_needed" });
     expect(renewed).toEqual({ kind: "create-slot", takesSnapshot: true, warning: expect.stringMatching(cause) });
   });

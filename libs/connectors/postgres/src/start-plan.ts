@@ -25,8 +25,6 @@ export interface StartState {
   readonly history: ServerHistory;
   /** The slot has other commits before the offset than the connector has read. */
   readonly hasOtherCommits?: boolean;
-  /** The connector can repair its topics. */
-  readonly repairs?: boolean;
 }
 
 /** Whether the topics may have changes that the server has lost, also from after the offset. */
@@ -62,7 +60,7 @@ function forkBeforeOffset(state: StartState): string | undefined {
  * @throws ConfigError if changes after the stored offset are no longer available
  */
 export function planStart(state: StartState): StartPlan {
-  const { config, stored, slot, history, repairs } = state;
+  const { config, stored, slot, history } = state;
   const mode = config["snapshot.mode"];
   const allowsSnapshot = mode !== "never" && mode !== "no_data";
   const name = config["slot.name"];
@@ -79,7 +77,7 @@ export function planStart(state: StartState): StartPlan {
   // Only a capture has a slot of its own for certain. Otherwise, a slot that is lost or has moved on one timeline may mean that
   // two connectors share its name, and another system that the address is wrong.
   const hasForked = !isOtherSystem && (fork !== undefined || hasFailedOver(state));
-  const repairsFork = repairs && hasForked && mode === "initial";
+  const repairsFork = hasForked && mode === "initial";
   const isRepaired = config.capture || repairsFork;
   const planAfterGap = (cause: string, otherRemedy = ""): StartPlan => {
     const problem = `The changes after the stored offset ${formatLsn(stored.lsn)} are not available: ${cause}.`;

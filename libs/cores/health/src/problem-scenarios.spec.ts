@@ -435,6 +435,10 @@ const SCENARIOS: Record<string, [cause: World, remedy: World]> = {
     { doctor: { stages: [{ kind: "query", name: "CTAS_TOTALS_0", formerDefaults: "ksqlDB's dialect" }] } },
     { doctor: { stages: [{ kind: "query", name: "CTAS_TOTALS_1" }] } },
   ],
+  "connector-keeps-former-defaults": [
+    { doctor: { stages: [{ kind: "connector", name: "shop", formerDefaults: "enable.time.adjuster=true" }] } },
+    { doctor: { stages: [{ kind: "connector", name: "shop" }] } },
+  ],
   "open-files-exhausted": [files(19_000, 20_000), files(19_000, 100_000)],
   "open-files-limit-low": [files(100, 1_024), files(100, 100_000)],
 };

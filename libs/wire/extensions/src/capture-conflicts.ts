@@ -18,11 +18,10 @@ export function overriddenByCapture(config: Keys): string[] {
   return [...new Set(keys)];
 }
 
-/** The keys that have no effect, because a capture repairs gaps and cascades, skips a bad row, and compacts its topics. */
+/** The keys that have no effect, because a capture repairs gaps, skips a bad row, and compacts its topics. */
 export function ignoredByCapture(config: Keys): string[] {
   return [
     ...(config["offset.mismatch.strategy"] ? ["offset.mismatch.strategy"] : []),
-    ...(isFalse(config["provide.cascade.metadata"]) ? ["provide.cascade.metadata"] : []),
     ...(config["errors.tolerance"]?.trim().toLowerCase() === "none" ? ["errors.tolerance"] : []),
     ...retentionKeys(config).filter((key) => config[key]!.trim() === "-1"),
   ];
@@ -32,11 +31,7 @@ export function ignoredByCapture(config: Keys): string[] {
 export function keysThatKeepRows(source: Keys, sink: Keys | undefined): string[] {
   // A sink that skips deletes keeps its rows anyway.
   if (sink && !isTrue(sink["delete.enabled"])) return [];
-  return [
-    ...(skipsRemovals(source) ? ["skipped.operations"] : []),
-    ...(isFalse(source["provide.cascade.metadata"]) ? ["provide.cascade.metadata"] : []),
-    ...(sink ? overriddenInSinkOfCapture(sink) : []),
-  ];
+  return [...(skipsRemovals(source) ? ["skipped.operations"] : []), ...(sink ? overriddenInSinkOfCapture(sink) : [])];
 }
 
 /** Whether a copy has a stored key that `moldau connect copy` obeys by creating no capture, although a capture would accept it. */

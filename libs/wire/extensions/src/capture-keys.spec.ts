@@ -1,4 +1,4 @@
-import { asCapture, rejectedByCapture, remainingSlotWarning, repairsTopics, replacedByCapture } from "./capture-keys";
+import { asCapture, rejectedByCapture, remainingSlotWarning, replacedByCapture } from "./capture-keys";
 import { commitsTopicsFor, parseCommitMark } from "./commit-marks";
 
 test("an adoption replaces the keys that would leave rows in a topic, and keeps the others", () => {
@@ -36,16 +36,3 @@ test("marks are found for a prefix with dots, and other records are not taken fo
   for (const text of ["", "null", "{}", '{"capture":"a","offsets":{"t":["1"]},"stale":{}}'])
     expect(parseCommitMark(text)).toBeUndefined();
 });
-
-it.each<[Record<string, string>, boolean]>([
-  [{}, true],
-  [{ "skipped.operations": "none", "tombstones.on.delete": "false" }, true],
-  [{ transforms: "a", "transforms.a.type": "io.debezium.transforms.ExtractNewRecordState" }, true],
-  [{ transforms: "a", "transforms.a.type": "io.debezium.transforms.outbox.EventRouter" }, false],
-  [{ "snapshot.mode": "no_data" }, false],
-  [{ "snapshot.select.statement.overrides": "a.b" }, false],
-  [{ "message.key.columns": "a.b:c" }, false],
-  [{ "skipped.operations": "u,t" }, false],
-  [{ "errors.tolerance": "all" }, false],
-  [{ "stale.rows.handling.mode": "report" }, false],
-])("a connector with %j repairs its topics: %s", (config, expected) => expect(repairsTopics(config)).toBe(expected));

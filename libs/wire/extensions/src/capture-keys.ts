@@ -12,7 +12,6 @@ const FIXED_KEYS: Keys = {
   "tombstones.on.delete": "true",
   "skipped.operations": "t",
   "skip.tables.without.key": "true",
-  "stale.rows.handling.mode": "snapshot",
   "snapshot.mode": "initial",
 };
 
@@ -22,7 +21,6 @@ const REJECTED = [
   "snapshot.select.statement.overrides",
   "snapshot.include.collection.list",
   "slot.drop.on.stop=true",
-  "unavailable.value.handling.mode=placeholder",
 ];
 
 /** The key of a JDBC sink that names the capture from which the worker repairs the sink's tables. */
@@ -57,24 +55,6 @@ export function rejectedByCapture(config: Keys): string[] {
       .map((name) => `transforms.${name}.type`)
       .filter((key) => !config[key]?.trim().endsWith("RegexRouter")),
   ];
-}
-
-/**
- * Whether a change capture connector repairs its topics. It does unless a key leaves rows out on purpose, or hides from the
- * worker which row a record stands for.
- */
-export function repairsTopics(config: Keys): boolean {
-  if (isCapture(config)) return true;
-  const valueOf = (key: string): string => config[key]?.trim().toLowerCase() ?? "";
-  return (
-    rejectedByCapture(config).every(
-      (key) => key === "slot.drop.on.stop" || /extractnewrecordstate$/.test(valueOf(key)),
-    ) &&
-    ["", "initial", "always", "when_needed"].includes(valueOf("snapshot.mode")) &&
-    !/\b[cu]\b/.test(valueOf("skipped.operations")) &&
-    valueOf("errors.tolerance") !== "all" &&
-    valueOf("stale.rows.handling.mode") !== "report"
-  );
 }
 
 /** This header is on the events with which a capture deletes the rows under a primary key that their table no longer has. */

@@ -1,6 +1,7 @@
 // The defaults that decided the encodings of a connector before release 0.8, and that differ today. The stored data that needs
 // this file: connectors that an earlier release or Kafka's workers created, whose topics, tables and files have those encodings.
 // The worker writes the keys into their configurations, so that plug-ins see only ordinary keys.
+import { isCapture } from "./capture-keys";
 
 type Keys = Readonly<Record<string, string>>;
 
@@ -8,17 +9,18 @@ type Keys = Readonly<Record<string, string>>;
 const FORMER_DEFAULTS: readonly { readonly classes: RegExp; keys(config: Keys): Keys }[] = [
   {
     classes: /(^|\.)Postgres(Connector)?$/,
-    keys: () => ({
+    keys: (config) => ({
       "interval.handling.mode": "numeric",
       "varbit.handling.mode": "bytes",
       "timetz.handling.mode": "utc",
       "include.unknown.datatypes": "false",
       "datatype.propagate.source.type": "",
+      ...(isCapture(config) && { "provide.base.types": "false" }),
     }),
   },
   {
     classes: /(^|\.)(MySql|MariaDb)(Connector)?$/,
-    keys: () => ({ "enable.time.adjuster": "true", "zero.date.handling.mode": "substitute" }),
+    keys: () => ({ "enable.time.adjuster": "true" }),
   },
   { classes: /(^|\.)JdbcSource(Connector)?$/, keys: () => ({ "timestamp.granularity": "connect_logical" }) },
   { classes: /(^|\.)(FileStream|Http)Sink(Connector)?$/, keys: () => ({ "logical.types": "keep" }) },
@@ -36,7 +38,7 @@ function writesLines(config: Keys): boolean {
 
 function protobufKeys(config: Keys, part: "key" | "value"): Keys {
   if (!/(^|\.)Protobuf(Converter)?$/.test(config[`${part}.converter`]?.trim() ?? "")) return {};
-  return { [`${part}.converter.exact.schemas`]: "false", [`${part}.converter.time.digits`]: "3" };
+  return { [`${part}.converter.exact.schemas`]: "false" };
 }
 
 /** The keys that keep the encodings of a connector with this configuration, unless it sets them itself. */

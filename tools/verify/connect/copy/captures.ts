@@ -24,7 +24,7 @@ export function captureTests(site: Site): void {
       "key.converter": "AvroConverter",
       "value.converter": "AvroConverter",
       "incompatible.schema.handling.mode": "relax",
-      "stale.rows.handling.mode": "report",
+      "publication.autocreate.mode": "all_tables",
     });
     const untilUsersAre = (users: string) =>
       until(
@@ -35,9 +35,8 @@ export function captureTests(site: Site): void {
     await untilUsersAre("IN_SYNC");
     await from.query(`ALTER TABLE orders ALTER id TYPE bigint, ALTER total TYPE numeric(9, 3), ALTER due TYPE timestamp, ALTER owner SET NOT NULL;
       INSERT INTO orders VALUES (3, 1); ALTER TABLE tags RENAME id TO name; ALTER TABLE users ALTER zip TYPE bigint USING zip + 1`);
-    await untilUsersAre("STALE");
-    assert.deepEqual(await incidentsOf("app"), ["stale-rows:public.users"]);
-    await site.api.call("POST", "/connectors/app/snapshot", { tables: ["public.users"] });
+    const verify = () => moldau(0, "connect", "verify", "app", "public.users", "--url", site.url).catch(() => false);
+    await until("the topic is repaired", verify, WAIT);
     await untilUsersAre("IN_SYNC");
     await until("the incident is resolved", async () => (await incidentsOf("app")).length === 0, WAIT);
 

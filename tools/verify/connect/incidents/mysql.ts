@@ -8,8 +8,7 @@ import { type Keys, sinkOffset, type Worker } from "./worker";
 const FAMILY = `CREATE TABLE p (id int PRIMARY KEY);
   CREATE TABLE t (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES p (id) ON DELETE CASCADE);
   INSERT INTO p VALUES (1), (2), (3); INSERT INTO t VALUES (1, 1), (2, 2), (3, 3)`;
-const REPORTS = { "stale.rows.handling.mode": "report" };
-const CASCADES = { ...REPORTS, "provide.cascade.metadata": true };
+const CASCADES = { "provide.cascade.metadata": true };
 
 export function mysqlIncidents(worker: Worker): void {
   let mariadb: MysqlServer;
@@ -117,22 +116,6 @@ export function mysqlIncidents(worker: Worker): void {
     await until("no incident is open", async () => (await worker.incidentsOf(db.source)()).length === 0);
   });
 
-  test("a cascade without events", async () => {
-    await using db = await scene("unlogged", FAMILY);
-    const routed = oneTopic("unlogged.unlogged.all");
-    await db.capture({ ...routed, ...REPORTS });
-    await db.copy();
-    await db.untilCopied("id", ["1", "2", "3"]);
-    await db.query("DELETE FROM p WHERE id = 1");
-    await remedied("unlogged-cascades", worker.incidentsOf(db.source), async () => {
-      await db.capture({ ...routed, ...CASCADES });
-      await db.removeExtraRows();
-      await worker.acknowledge(db.source, "unlogged-cascades");
-      await db.query("DELETE FROM p WHERE id = 2");
-      await db.untilCopied("id", ["3"]);
-    });
-  });
-
   test("a cascade that several tasks cannot order", async () => {
     await using db = await scene("unordered", FAMILY);
     await db.capture(CASCADES);
@@ -156,13 +139,22 @@ export function mysqlIncidents(worker: Worker): void {
       `CREATE TABLE t (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES t (id) ON DELETE CASCADE);
       INSERT INTO t VALUES (1, NULL), (2, 1), (3, 2), (4, NULL)`,
     );
-    await db.capture(CASCADES);
+    // As in a topic of Debezium, no repair follows the cascade.
+    await db.capture({
+      ...CASCADES,
+      transforms: "plain",
+      "transforms.plain.type": "io.confluent.connect.transforms.Filter$Value",
+      "transforms.plain.filter.condition": "$.source[?(@.snapshot == 'incremental')]",
+      "transforms.plain.filter.type": "exclude",
+      "transforms.plain.missing.or.null.behavior": "include",
+    });
     await db.copy();
     await db.untilCopied("id", ["1", "2", "3", "4"]);
     await db.query("DELETE FROM t WHERE id = 1");
     await db.untilCopied("id", ["4"]);
     await db.copy({}, sinkOffset("rewound.rewound.t", 2));
     await remedied("rewound-cascade", worker.incidentsOf(db.sink), async () => {
+      await db.capture(CASCADES);
       await db.removeExtraRows();
       await worker.acknowledge(db.sink, "rewound-cascade");
     });

@@ -93,7 +93,10 @@ export function postgresIncidents(worker: Worker): void {
   test.each([
     ["events", {}],
     ["rows", FLATTENED],
-  ])("a truncation and a migration are repaired in a topic of %s", async (name, keys) => {
+    ["tolerant", { "errors.tolerance": "all" }],
+    ["rekeyed", { "message.key.columns": "public.t:id" }],
+    ["marked", { transforms: "a", "transforms.a.type": "InsertField$Value", "transforms.a.topic.field": "topic" }],
+  ])("a truncation and a migration are repaired: %s", async (name, keys) => {
     await using db = await scene(name, `${tables("n int")} INSERT INTO t VALUES (1, 1), (2, 2)`);
     await db.capture(keys);
     await db.copy({ "delete.enabled": true });
@@ -103,6 +106,28 @@ export function postgresIncidents(worker: Worker): void {
     await db.query("ALTER TABLE t ALTER n TYPE int USING n + 1");
     await db.untilCopied("n", ["21", "31"]);
     await until("no incident is open", async () => (await worker.incidentsOf(db.source)()).length === 0);
+  });
+
+  test.each([
+    ["nodata", { "snapshot.mode": "no_data" }, [["20", "30"], ["21"]]],
+    [
+      "noupdates",
+      { "skipped.operations": "u" },
+      [
+        ["1", "20", "30"],
+        ["1", "20"],
+      ],
+    ],
+  ])("a repair leaves out what the keys leave out: %s", async (name, keys, [before, after]) => {
+    await using db = await scene(name, `${tables("n int")} INSERT INTO t VALUES (1, 1)`);
+    await db.capture({ ...keys, "publication.autocreate.mode": "all_tables" });
+    await db.copy({ "delete.enabled": true });
+    await until("the source has started", async () => (await worker.api.offsets(db.source)).length > 0);
+    await db.query("INSERT INTO t VALUES (2, 20), (3, 30)");
+    await db.untilCopied("n", before!);
+    await db.query(`ALTER TABLE t SET UNLOGGED; DELETE FROM t WHERE id = 3; UPDATE t SET n = n + 1;
+      ALTER TABLE t SET LOGGED`);
+    await db.untilCopied("n", after!);
   });
 
   test("a truncation deletes no row of another connector in the same topic", async () => {
@@ -150,19 +175,26 @@ export function postgresIncidents(worker: Worker): void {
     await db.untilCopied("(lsn IS NOT NULL)", ["true"]);
   });
 
-  test("a slot that was dropped", async () => {
+  test("a slot that was dropped or advanced", async () => {
     await using db = await scene("dropped", `${tables("n int")} INSERT INTO t VALUES (1)`);
     const keys = { "snapshot.mode": "when_needed" };
     await db.capture(keys);
-    await db.copy();
+    await db.copy({ "delete.enabled": true });
     await db.query("INSERT INTO t VALUES (2)");
     await db.untilCopied("id", ["1", "2"]);
     await worker.api.stop(db.source);
     await until("the slot is dropped", () => db.query("SELECT pg_drop_replication_slot('dropped')").catch(() => false));
     await db.query("DELETE FROM t WHERE id = 1");
     await db.capture(keys);
+    await db.untilCopied("id", ["2"]);
+
+    await worker.api.stop(db.source);
+    await db.query("DELETE FROM t");
+    const skip = "SELECT pg_replication_slot_advance('dropped', pg_current_wal_lsn())";
+    await until("the slot is advanced", () => db.query(skip).catch(() => false));
+    await db.capture({ "offset.mismatch.strategy": "trust_slot" });
     await remedied("missed-changes", worker.incidentsOf(db.source), async () => {
-      await db.query("DELETE FROM copy.t WHERE id = 1");
+      await db.query("DELETE FROM copy.t");
       await worker.acknowledge(db.source, "missed-changes");
     });
   });
@@ -181,12 +213,16 @@ export function postgresIncidents(worker: Worker): void {
     const sql = `${tables("n int, body text")} ALTER TABLE t ALTER body SET STORAGE EXTERNAL;
       INSERT INTO t VALUES (1, 0, repeat('x', 9000))`;
     await using db = await scene("toasted", sql);
-    await db.capture({ "unavailable.value.handling.mode": "placeholder" });
+    await db.capture();
     await db.copy();
     await db.untilCopied("length(body)", ["9000"]);
+    await worker.api.stop(db.source);
     await db.query("DELETE FROM copy.t; UPDATE t SET n = 1");
+    // The task cannot read the value from a locked table.
+    await db.query("BEGIN; LOCK t");
+    await worker.api.call("PUT", `/connectors/${db.source}/resume`);
     await remedied("incomplete-rows", worker.incidentsOf(db.sink), async () => {
-      await db.query("ALTER TABLE t REPLICA IDENTITY FULL");
+      await db.query("ALTER TABLE t REPLICA IDENTITY FULL; COMMIT");
       await worker.api.call("POST", `/connectors/${db.source}/snapshot`, { tables: ["public.t"] });
       await db.untilCopied("length(body)", ["9000"]);
       await worker.acknowledge(db.sink, "incomplete-rows");

@@ -12,7 +12,7 @@ import {
   type TableTopics,
   testSource,
 } from "@moldau/connect";
-import { asCapture, isCapture, repairsTopics } from "@moldau/extensions";
+import { asCapture, isCapture } from "@moldau/extensions";
 import type { Config } from "./schema";
 import { MemoryTopics } from "./table-topics";
 
@@ -34,6 +34,8 @@ export class CaptureTask {
   readonly reported = new Set<string>();
   /** The server has ended the task's connections, which justifies one failure. */
   isDisconnected = false;
+  /** Without repairs, the topics are those that Debezium would write. */
+  repairs = true;
   isInSnapshot = true;
   /** The last offset ended the snapshot, whose transaction stays open until the next step. */
   holdsSnapshot = false;
@@ -119,7 +121,7 @@ export class CaptureTask {
         ...context,
         log: { ...context.log, incidents },
         reportTables: (current: () => readonly TableStatus[]) => void (this.tables = current),
-        ...(repairsTopics(given) && { tableTopics: isCapture(given) ? topics : ofConnector }),
+        ...(this.repairs && { tableTopics: isCapture(given) ? topics : ofConnector }),
       };
     };
     const review = (state: SourceState): void => this.topics!.review(state);

@@ -68,13 +68,12 @@ async function capture({ dialect, subject }: Options, dice: Dice, trace: string[
     source,
     {
       ...dialect.sourceConfig,
-      ...dialect.administrator,
       "topic.prefix": "p",
-      // Repairs would hide whether the sink repeats the cascades.
-      "stale.rows.handling.mode": "report",
     },
     false,
   );
+  // Repairs would hide whether the sink repeats the cascades.
+  task.repairs = false;
   try {
     for (let step = 1; step <= 120; step++) {
       const sql = statementOf(dice, step);

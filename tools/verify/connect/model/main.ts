@@ -18,7 +18,8 @@ const servers: Readonly<Record<string, () => Promise<Dialect> | undefined>> = {
   postgresql: () => (findPostgres() ? startPostgres() : undefined),
   "postgresql-18": () => (POSTGRESQL_18_BIN ? startPostgres(POSTGRESQL_18_BIN) : undefined),
   mariadb: () => findMysql("mariadb") && startMysql("mariadb"),
-  mysql: () => findMysql("mysql") && startMysql("mysql"),
+  // A restored server assigns the GTIDs of lost commits again, while a lost position in a file is usually rejected.
+  mysql: () => findMysql("mysql") && startMysql("mysql", undefined, { usesGtids: values.life }),
   "mysql-9": () => (MYSQL_9_BIN ? startMysql("mysql", MYSQL_9_BIN) : undefined),
 };
 

@@ -41,7 +41,8 @@ const all: ColumnType[] = [
 const NO_SUCH_THREAD = 1094;
 const ACCOUNT = "capture";
 
-export async function startMysql(flavor: Flavor, programs?: string): Promise<Dialect> {
+/** Without `usesGtids`, the server has its default: MySQL 8 has no GTIDs, and MySQL 9 has. */
+export async function startMysql(flavor: Flavor, programs?: string, { usesGtids = false } = {}): Promise<Dialect> {
   const server = await MysqlServer.start(
     flavor,
     [
@@ -49,6 +50,7 @@ export async function startMysql(flavor: Flavor, programs?: string): Promise<Dia
       "--sync-binlog=0",
       "--innodb-file-per-table=0",
       "--default-time-zone=+00:00",
+      ...(usesGtids ? ["--gtid-mode=ON", "--enforce-gtid-consistency=ON"] : []),
     ],
     programs,
   );

@@ -68,7 +68,7 @@ export class Scenario {
     const settings = dialect.isPostgres
       ? (["all_tables", "all_tables", "filtered", "filtered", "partial"] as const)
       : (["FULL", "MINIMAL", "MINIMAL"] as const);
-    this.setting = release ? settings[0] : (focus?.publication ?? orDefault(dice.pick(settings), settings[1]));
+    this.setting = release ? settings[0] : (focus?.publication ?? orDefault(dice.pick(settings), settings[2]));
     // The keys that the release wrote for a timestamp differ between its snapshot and its stream.
     const key = dialect.types.key.filter(([sql]) => !release || sql !== "timestamp(3)");
     const traits = this.setting === "partial" || release || focus ? [focus?.trait ?? "plain"] : dialect.traits;
@@ -95,7 +95,7 @@ export class Scenario {
       ...(!hasDefaults && { "incremental.snapshot.chunk.size": 4 }),
       ...(this.isViaRoot && { "publish.via.partition.root": true }),
       ...(dialect.isPostgres &&
-        (!hasDefaults || focus) && {
+        (!hasDefaults || focus || release) && {
           "publication.autocreate.mode": this.setting === "partial" ? "disabled" : this.setting,
         }),
     };
@@ -287,8 +287,7 @@ export class Scenario {
     if (kind === 7 && !dialect.isPostgres)
       return this.execute([dice.oneIn(4) ? "SET GLOBAL binlog_row_metadata = FULL" : "FLUSH BINARY LOGS"]);
     if (kind === 7 && this.setting === "filtered") return this.startSecondConnector();
-    if (kind === 8 && dice.oneIn(2) && this.setting !== "filtered" && this.setting !== "partial")
-      return this.execute(workload.newTable());
+    if (kind === 8 && dice.oneIn(2) && this.setting !== "partial") return this.execute(workload.newTable());
     if (kind < 16 || this.setting === "partial" || this.options.release || this.options.focus)
       return this.execute(workload.transaction());
     // The snapshot's locks would block the migration for ever, because nothing takes its records meanwhile.

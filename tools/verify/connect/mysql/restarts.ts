@@ -14,13 +14,15 @@ export async function checkRestarts(
   const random = seededRandom(seed);
   const stops = { "in the snapshot": 0, "in a transaction": 0, "between transactions": 0 };
   let offsets: StoredOffset[] = [];
+  // Without the lock, a change at the start of the snapshot can appear twice.
+  const config = { "snapshot.locking.mode": isExactlyOnce ? "minimal" : "none" };
   let hasEnded = false;
   await workload.create();
   // These changes meet the moment at which a snapshot starts.
   workload.start(seed + 1, 150);
   try {
     while (!replica.isComplete) {
-      await withLocal(server, workload.database, { offsets, isExactlyOnce }, async (task) => {
+      await withLocal(server, workload.database, { config, offsets, isExactlyOnce }, async (task) => {
         let uncommitted: Change[] = [];
         // The task ends a few records after a checkpoint. An aborted transaction discards them, and otherwise they stay.
         let [checkpoints, records] = [hasEnded ? 2 + random(2) : 4 + random(5), random(300)];

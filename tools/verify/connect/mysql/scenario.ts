@@ -151,7 +151,10 @@ export function changes(flavor: Flavor): string[] {
   ];
 }
 
-const DEBEZIUM_DEFAULTS = formerDefaultsOf({ "connector.class": "MySqlConnector" });
+const DEBEZIUM_DEFAULTS = {
+  ...formerDefaultsOf({ "connector.class": "MySqlConnector" }),
+  "zero.date.handling.mode": "substitute",
+};
 
 /** The configurations that are compared, besides the connection. */
 export const variants = {

@@ -198,28 +198,6 @@ export async function checkMinimalMetadata(server: MysqlServer): Promise<string>
   return "hidden columns, changes that are not logged, and an offset without its history";
 }
 
-export async function checkIncidents(server: MysqlServer): Promise<string> {
-  const offsets = await startWith(server, [
-    "CREATE TABLE t (id INT PRIMARY KEY, day DATE NOT NULL, due DATE)",
-    "CREATE TABLE child (id INT, FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE)",
-  ]);
-  const incidentsOf = async (count: number, config = {}): Promise<string> => {
-    const warnings: string[] = [];
-    await readSome(server, count, { offsets, warnings, config });
-    return warnings.filter((each) => each.includes("incident")).join("\n");
-  };
-  await run(server, [
-    "USE cases",
-    "INSERT IGNORE INTO t VALUES (1, '2024-01-01', '0000-00-00')",
-    "UPDATE t SET due = NULL",
-  ]);
-  assert.equal(await incidentsOf(2), "");
-  await run(server, ["USE cases", "INSERT INTO child VALUES (1)", "UPDATE t SET day = '2024-01-02'", "DELETE FROM t"]);
-  assert.match(await incidentsOf(5), /^.*action on cases\.child.*$/);
-  assert.equal(await incidentsOf(5, { "provide.cascade.metadata": false }), "");
-  return "a cascade that is not repaired, unless that was chosen";
-}
-
 export async function checkNullableZeroDates(server: MysqlServer): Promise<string> {
   const offsets = await startWith(server, ["CREATE TABLE t (id INT PRIMARY KEY, born DATE)"]);
   await run(server, [
@@ -237,7 +215,7 @@ export async function checkNullableZeroDates(server: MysqlServer): Promise<strin
     changes,
     [1, 2, 3].map((id) => `c t {"id":${id},"born":null}`),
   );
-  assert.match(warnings.join("\n"), /^cases\.t\.born has zero or partial dates.*$/);
+  assert.deepEqual(warnings, []);
   return "a zero date is null, and a partial date is rejected unless it may be replaced";
 }
 

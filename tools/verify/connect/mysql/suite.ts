@@ -7,10 +7,10 @@ import { check, describeUnless, includesLong } from "../../../support/suites";
 import { checkAccess, createCertificates, tlsServerOptions } from "./access";
 import { checkBesideDebezium } from "./debezium";
 import { checkKills } from "./kills";
+import { checkRemedies } from "./remedies";
 import { checkRestarts } from "./restarts";
 import { serverOptions } from "./scenario";
 import {
-  checkIncidents,
   checkNullableZeroDates,
   checkRepeatedRows,
   checkVersionedTable,
@@ -56,8 +56,8 @@ for (const flavor of flavors) {
     check("transactions", () => checkTransactions(server()));
     check("rollbacks", () => checkRollbacks(server()));
     check("minimal metadata", () => checkMinimalMetadata(server()));
-    check("incidents", () => checkIncidents(server()));
     check("zero dates in nullable columns", () => checkNullableZeroDates(server()));
+    check("remedies", () => checkRemedies(server()));
     check("repeated rows", () => checkRepeatedRows(server()));
     if (flavor === "mariadb") check("versioned table", () => checkVersionedTable(server()));
     check("snapshot options", () => checkSnapshotOptions(server()));

@@ -32,11 +32,10 @@ const KNOWN_DIFFERENCES = [
   /^\w+ snapshot: .*\btwice\b/,
   // Debezium names a Java object as the collection of a logical decoding message.
   /data_collection: expected 'io\.debezium\.connector\.postgresql\.LogicalDecodingMessageMonitor/,
-  // In these two cases, Debezium's schema changes after the snapshot, although the table does not.
-  /^doubles .*key\.schema\.fields\[id\]\.(optional|default)/,
+  // Debezium's schema changes after the snapshot, although the table does not.
   /^doubles .*fields\[v\]\.parameters\.__debezium\.source\.column\.(length|scale)/,
-  // Debezium has no TOAST placeholder for binary values in Base64.
-  /^doubles .*after\.data: expected null, but got 'missing'/,
+  // Moldau reads an unchanged large value from the table.
+  /stream: .*after\.(body|data|words|numbers)\b/,
 ];
 
 interface Payload {
@@ -48,6 +47,12 @@ interface Payload {
 
 const payloadOf = ({ value }: TopicEvent): Payload => (value as { payload: Payload | null } | null)?.payload ?? {};
 
+/** Debezium writes no repair after a truncation. A tombstone belongs to the event before it. */
+function withoutRepairs(events: readonly TopicEvent[]): TopicEvent[] {
+  const isRepair = (event?: TopicEvent) => event && payloadOf(event).source?.snapshot === "incremental";
+  return events.filter((event, index) => !isRepair(event.value === null ? events[index - 1] : event));
+}
+
 /** Waits until the events of a topic are complete. @throws if the connector fails */
 async function untilEvents(
   api: ConnectApi,
@@ -57,7 +62,7 @@ async function untilEvents(
 ) {
   await until(
     `the events of ${name} arrive`,
-    async () => (await api.healthyStatus(name)) && holds((await poll()).map(payloadOf)),
+    async () => (await api.healthyStatus(name)) && holds(withoutRepairs(await poll()).map(payloadOf)),
     {
       timeoutMs: 120_000,
     },
@@ -80,7 +85,6 @@ async function compareVariants({ server, cluster, apis }: Bench): Promise<string
         "topic.prefix": variant,
         "slot.name": name,
         "publication.name": name,
-        "unavailable.value.handling.mode": "placeholder",
       });
       runs.push({ variant, name, api, topic });
     }
@@ -102,7 +106,9 @@ async function compareVariants({ server, cluster, apis }: Bench): Promise<string
   const differences: string[] = [];
   let count = 0;
   for (const variant of Object.keys(variants)) {
-    const [expected, actual] = runs.filter((run) => run.variant === variant).map(({ topic }) => topic.events);
+    const [expected, actual] = runs
+      .filter((run) => run.variant === variant)
+      .map(({ topic }) => withoutRepairs(topic.events));
     for (const isSnapshot of [true, false]) {
       const part = (events: TopicEvent[]) => events.filter((event) => (payloadOf(event).op === "r") === isSnapshot);
       const ignored = isSnapshot ? [...PROCESSING_TIMES, ...SNAPSHOT_FIELDS] : PROCESSING_TIMES;

@@ -55,6 +55,12 @@ export const rejectionChecks: Record<string, Check> = {
     assert.match(log, /public\.full_root is not captured.*public\.full_root_part has no primary key/);
   },
 
+  async "by default, a connector makes no update fail"(server) {
+    const { failing, named, log } = await (await prepareTables(server)).outcome({});
+    assert.deepEqual({ failing, named }, { failing: [], named: [] });
+    assert.match(log, /public\.keyless is not captured/);
+  },
+
   async "exactly the tables whose updates fail are reported"(server) {
     for (const publication of [
       undefined,
@@ -65,7 +71,7 @@ export const rejectionChecks: Record<string, Check> = {
       // Older servers allow no generated column in a list.
       if (publication?.includes("(") && version < 18) continue;
       if (publication) await sql(`CREATE PUBLICATION ${database} ${publication}`);
-      const { failing, named } = await outcome({});
+      const { failing, named } = await outcome({ "publication.autocreate.mode": "all_tables" });
       assert.notDeepEqual(failing, []);
       assert.deepEqual(named, failing);
     }

@@ -15,7 +15,7 @@ export const schemaChecks: Record<string, Check> = {
        CREATE TABLE "订单" (id int PRIMARY KEY); CREATE TABLE "客户" (id int PRIMARY KEY); INSERT INTO generated VALUES (1)`,
     );
     await sql(`CREATE PUBLICATION ${database} FOR ALL TABLES WITH (publish = 'insert, delete')`);
-    const task = await RunningTask.start({ config });
+    const task = await RunningTask.start({ config: { ...config, "message.key.columns": "public.indexed:id" } });
     await sql("INSERT INTO generated VALUES (2); INSERT INTO indexed VALUES (1, 1)");
     await task.untilEvents(3);
     await sql("DELETE FROM indexed");
@@ -49,7 +49,10 @@ export const schemaChecks: Record<string, Check> = {
     const validate = (own: Record<string, string>) => testSource(postgresConnector, { config: { ...config, ...own } });
     await assert.rejects(validate({ "column.exclude.list": "pay.name" }), /pay\.name in \S+ matches no column/);
     await assert.rejects(validate({ "column.mask.with.1.chars": ".*id" }), /no effect on public\.\w+\.id/);
-    const task = await RunningTask.start({ config: { ...config, ...keys } });
+    await assert.rejects(validate({ "column.exclude.list": "public.pay.id" }), /excluded, but the keys/);
+    const task = await RunningTask.start({
+      config: { ...config, ...keys, "publication.autocreate.mode": "all_tables" },
+    });
     await task.untilEvents(1);
     await sql(
       "INSERT INTO audit VALUES (2); CREATE TABLE pay_2 PARTITION OF pay DEFAULT; INSERT INTO pay VALUES (2, 'c', 'n'); DROP TABLE pay_2",
@@ -102,6 +105,16 @@ export const schemaChecks: Record<string, Check> = {
     await sql("UPDATE keyless SET n = 1");
     assert.equal(await publishedBy("own", "public.(a|b)"), "a,b");
     assert.equal(await publishedBy("given", "public.(a|b)"), "a");
+  },
+
+  async "by default, a new table joins before the next review, even without snapshots"(server) {
+    const { config, sql } = await prepare(server, "");
+    const task = await RunningTask.start({
+      config: { ...config, "snapshot.mode": "no_data", "status.update.interval.ms": 3_600_000 },
+    });
+    await sql("CREATE TABLE later (id int PRIMARY KEY); INSERT INTO later VALUES (7)");
+    assert.deepEqual((await task.untilEvents(1))[0]!.after, { id: 7 });
+    await task.stop();
   },
 
   async "a filtered publication receives a new table, and must not be dropped"(server) {

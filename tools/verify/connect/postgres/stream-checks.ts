@@ -30,7 +30,8 @@ export const streamChecks: Record<string, Check> = {
   },
 
   async "changes keep the columns of their time"(server) {
-    const { config, sql } = await prepare(server, TABLE);
+    const { config: base, sql } = await prepare(server, TABLE);
+    const config = { ...base, "publication.autocreate.mode": "all_tables" };
     const offsets = await (await RunningTask.start({ config })).stop();
     await sql(`INSERT INTO t VALUES (1, NULL); UPDATE t SET note = 'a'; ALTER TABLE t ALTER note SET NOT NULL;
       ALTER TABLE t RENAME id TO number; INSERT INTO t VALUES (2, 'b');

@@ -6,6 +6,7 @@ import { captureChecks } from "./capture-checks";
 import { debeziumChecks } from "./debezium-checks";
 import { killChecks } from "./kill-checks";
 import { rejectionChecks } from "./rejection-checks";
+import { remedyChecks } from "./remedy-checks";
 import { schemaChecks } from "./schema-checks";
 import { snapshotChecks } from "./snapshot-checks";
 import { streamChecks } from "./stream-checks";
@@ -26,7 +27,7 @@ describeUnless(!findPostgres() && "the server is not installed")("PostgreSQL", (
   afterAll(() => server.stop());
 
   checkEach(
-    { ...snapshotChecks, ...streamChecks, ...schemaChecks, ...rejectionChecks, ...captureChecks },
+    { ...snapshotChecks, ...streamChecks, ...schemaChecks, ...remedyChecks, ...rejectionChecks, ...captureChecks },
     () => server,
   );
   if (includesLong) {

@@ -27,7 +27,7 @@ export const validationChecks: Record<string, Check> = {
     await sql("CREATE ROLE reader LOGIN PASSWORD 'secret'");
     await invalid(reader, "database.user", /REPLICATION attribute/);
     await sql("ALTER ROLE reader REPLICATION");
-    await invalid(reader, "publication.autocreate.mode", /FOR ALL TABLES. Run it as a superuser/);
+    await invalid(reader, "publication.autocreate.mode", /FOR TABLE ONLY "public"."t". Run it as a superuser/);
     await sql(`CREATE PUBLICATION ${database} FOR TABLE t; INSERT INTO t VALUES (1)`);
     await invalid(reader, "database.user", /cannot read all rows of public.t/);
     await sql("GRANT SELECT ON t TO reader");
@@ -43,7 +43,7 @@ export const validationChecks: Record<string, Check> = {
       await testSource(postgresConnector, { config: { ...config, ...own }, onLog: (_, line) => lines.push(line) });
       return lines.join("\n");
     };
-    assert.match(await warningsOf({}), /rejects UPDATE.*public.keyless/);
+    assert.match(await warningsOf({ "publication.autocreate.mode": "all_tables" }), /rejects UPDATE.*public.keyless/);
     assert.match(await warningsOf({ "table.include.list": "t" }), /^No table matches[^\n]*$/);
 
     const filtered = { "publication.autocreate.mode": "filtered", "table.include.list": "public.t" };

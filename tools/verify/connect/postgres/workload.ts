@@ -188,7 +188,7 @@ export const variants: Record<string, Record<string, string>> = {
     "tombstones.on.delete": "false",
     "schema.name.adjustment.mode": "avro_unicode",
     "field.name.adjustment.mode": "avro_unicode",
-    "column.exclude.list": "public.customers.(note|id)",
+    "column.exclude.list": "public.customers.note",
     "column.propagate.source.type": "public.(required|customers)\\..*",
     "publish.via.partition.root": "true",
     "unavailable.value.placeholder": "missing",

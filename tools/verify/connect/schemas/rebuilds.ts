@@ -226,8 +226,8 @@ export function rebuildTests(site: Site): void {
     await from.query("ALTER TABLE t DROP card");
     const words = ["connect", "verify", "cards-source", "public.t", "--sink", "cards-sink", "--url", site.url];
     assert.match(await moldau(1, ...words), /has these columns: note\..*the source has dropped: card\./s);
-    await to.query("DROP VIEW numbers; ALTER TABLE t DROP card");
-    await moldau(0, ...words);
+    await to.query("DROP VIEW numbers; ALTER TABLE t DROP card, ALTER id TYPE bigint");
+    assert.match(await moldau(0, ...words), /column id is bigint instead of integer/);
     await remove(site, "cards");
   });
 

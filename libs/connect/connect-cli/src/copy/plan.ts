@@ -47,7 +47,6 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
       name: `${name}-source`,
       ...sourceKeys(source, { name, tables, hasOneSchema: !keepsSchemas }),
       ...keys.source,
-      "stale.rows.handling.mode": "snapshot",
       "incompatible.schema.handling.mode": "relax",
       "skip.tables.without.key": "true",
       "skipped.operations": "none",

@@ -5,7 +5,14 @@
 // times: in several partitions, or with different bytes after a change of its type. `KeyForm` says whether a record's key has
 // the table's current form, an equivalent one, a replaced one, or is that of another table (foreign).
 import type { Header as RawHeader, IncomingRecord } from "@moldau/client";
-import { type ConnectRecord, formatJson, type SinkRecord, type SourceRecord, type Struct } from "@moldau/connect";
+import {
+  type ConnectRecord,
+  formatJson,
+  isStruct,
+  type SinkRecord,
+  type SourceRecord,
+  type Struct,
+} from "@moldau/connect";
 import { cascadesHeader, changeEventOf, originHeader } from "@moldau/connectors-kit";
 import type { Connector } from "../connector/connector";
 import { isPromise, type SerializedRecord } from "../connector/record-codec";
@@ -195,7 +202,9 @@ async function deletionOf(
     return serialize({ valueSchema: original.valueSchema, headers, value: { ...event, before, after: null, op: "d" } });
   };
   const blank = event.after as Struct;
-  const known = Object.entries(read.key as Struct).filter(([name]) => Object.hasOwn(blank, name));
+  // A transform may have replaced the key with its only field.
+  const key = isStruct(read.key) ? read.key : { [Object.keys(original.key as Struct)[0]!]: read.key };
+  const known = Object.entries(key).filter(([name]) => Object.hasOwn(blank, name));
   let deletion: SerializedRecord[];
   try {
     deletion = await withBefore({ ...blank, ...Object.fromEntries(known) });

@@ -8,29 +8,28 @@
 // not be compared. A `KeyForm` says whether a record has the table's current primary key, an equivalent one (other bytes for
 // the same values), a replaced one, or that of another table (foreign).
 //
-// Only a capture owns its topics and keeps all their rows. Any other connector deletes a row only if a comparison has succeeded.
+// Only a capture owns its topics and keeps all their rows. Any other connector deletes a row only if a comparison has succeeded,
+// and its repair leaves out what its keys leave out of the stream and the snapshot.
 import { isDeepStrictEqual } from "node:util";
 import { cachedBySchema, formatJson, type Position, type Schema, type SinkRecord } from "@moldau/connect";
 import type { ConnectRecord, Extent, SourceConnector, TableTopics, TopicDifference } from "@moldau/connect";
-import { repairsTopics, REPLACED_KEY_HEADER } from "@moldau/extensions";
+import { REPLACED_KEY_HEADER } from "@moldau/extensions";
 import type { Connector } from "../connector/connector";
 import { messageOf, unlessForbidden } from "../connector/failures";
 import { partitionsOf, type Range, rangesOf } from "../connector/topics";
 import { openQuietly, withComparison } from "../verify/compare-in-task";
 import { throughConverters, topicCopy } from "../verify/copies";
 import { KeyFilter } from "../verify/hashes";
-import type { Entry } from "../verify/row-files";
+import type { Entry, KeyDifference } from "../verify/row-files";
 import { compare } from "../verify/verify";
 import { type KeyForm, keyFormsOf } from "./key-forms";
 import { findReferring } from "./referring-rows";
 import { type RemovalOptions, removals } from "./removals";
 
-export interface DifferenceOptions {
+type Known = Parameters<TableTopics["compare"]>[1];
+
+export interface DifferenceOptions extends Known {
   readonly name: string;
-  /** Whether every row counts as different. */
-  readonly includesAll: boolean;
-  readonly isUnlikely?: boolean | undefined;
-  readonly extent?: Extent | undefined;
   stored(this: void): Position | undefined;
   /** Makes all records so far readable. */
   flush(this: void): Promise<void>;
@@ -39,6 +38,8 @@ export interface DifferenceOptions {
 interface Findings extends Pick<TopicDifference, "referring"> {
   /** Undefined stands for all keys. */
   readonly keys: Pick<KeyFilter, "has"> | undefined;
+  /** The keys that only the topic has. Without it, they are among `keys`. */
+  readonly extraKeys?: Pick<KeyFilter, "has">;
   readonly listedKeys?: TopicDifference["keys"];
   /** The topic at the start of the comparison. */
   readonly ranges: readonly Range[];
@@ -63,34 +64,43 @@ const NO_DIFFERENCE: TopicDifference = {
   surplusRows: noRecords,
 };
 
-/** The topics of a change capture connector that is not a capture. Undefined if its keys rule out repairs. */
-export function plainTopics(
-  source: Connector<SourceConnector>,
-  task: Pick<DifferenceOptions, "stored" | "flush">,
-): TableTopics | undefined {
-  if (source.plugin.release === undefined || !repairsTopics(source.context.properties)) return undefined;
-  return { compare: (name, known) => findDifference(source, { ...known, ...task, name }) };
-}
+const ALL_ROWS: TopicDifference = {
+  ...NO_DIFFERENCE,
+  isEqual: false,
+  referring: undefined,
+  includes: () => Promise.resolve(true),
+};
+/** The other transforms that change a topic choose it by the contents or the time of a record. */
+const ROUTERS_BY_NAME = /\.(RegexRouter|ByLogicalTableRouter|ChangeTopicCase)$/;
 
+/** @throws if the topic cannot be compared with the table */
 export async function findDifference(
   source: Connector<SourceConnector>,
   options: DifferenceOptions,
 ): Promise<TopicDifference> {
-  const { extent } = options;
-  if (extent?.kind === "new-columns")
-    return { ...NO_DIFFERENCE, isEqual: false, referring: undefined, includes: () => Promise.resolve(true) };
-  if (extent?.references.length === 0) return NO_DIFFERENCE;
+  const ignored = ignoredKindsOf(source, options);
+  const extent = ignored.size === 0 && allowsExtents(source) ? options.extent : undefined;
+  if (extent?.kind === "new-columns" && source.isCapture) return ALL_ROWS;
+  if (options.extent?.kind === "references" && options.extent.references.length === 0) return NO_DIFFERENCE;
   const table = await openQuietly(source, options.name);
   await table.close();
   const original = table.example!;
+  const routers = source.routersOf(original);
+  // The topics of an outbox have messages, which no later change of its table takes back.
+  if (routers.some((name) => name.endsWith(".outbox.EventRouter"))) return NO_DIFFERENCE;
+  if (extent?.kind === "new-columns") return ALL_ROWS;
+  const divider = routers.find((name) => !ROUTERS_BY_NAME.test(name));
+  if (divider) throw new Error(`${divider} may divide its rows among several topics.`);
   const example = source.transform(original);
-  if (!example?.key) throw new Error("Its records have no key.");
+  if (example === null) throw new Error("A transform drops a record with empty values, as a delete event has.");
+  if ((example.key ?? null) === null) throw new Error("Its records have no key.");
   const [received] = await throughConverters([example], { source, reader: source });
-  if (!source.isCapture)
-    await checkOwnRecords(source, { isRouted: example.topic !== original.topic, received: received! });
+  const otherWriter = source.isCapture
+    ? undefined
+    : await otherWriterOf(source, options, { original, example, received: received! });
   const formOf = keyFormsOf(received!.keySchema);
   const find = async (): Promise<Findings> =>
-    (extent && (await referringKeys(source, options, extent))) ?? compareKeys(source, options, formOf);
+    (extent && (await referringKeys(source, options, extent))) ?? compareKeys(source, options, { formOf, ignored });
   const found = await find().catch(async (error: unknown): Promise<Findings> => {
     const { scope, admin } = source;
     if (scope.isStopping || !source.isCapture) throw error;
@@ -101,7 +111,8 @@ export async function findDifference(
   const keys = options.includesAll || found.hasNewKey ? undefined : found.keys;
   const ends = new Map(found.ranges.map(({ partition, end }) => [partition, end]));
   const isOld = ({ partition, offset }: SinkRecord): boolean => offset < (ends.get(partition) ?? 0);
-  const keepsRows = keepsRemovedRows(source, { isCascade: found.listedKeys !== undefined });
+  const keepsRows = otherWriter ?? skippedRemovalsOf(source, { isCascade: found.listedKeys !== undefined });
+  const deletable = keys && (found.extraKeys ?? keys);
   const remove = async function* (selection: Pick<RemovalOptions, "concerns" | "isSurplus" | "headers">) {
     if (keepsRows) return;
     await options.flush();
@@ -113,38 +124,67 @@ export async function findDifference(
     remainingRows: source.isCapture ? undefined : remainingRowsOf({ found, keepsRows }),
     keys: keys && found.listedKeys,
     referring: found.referring,
-    includes: async (row) => keys?.has(await receivedKeyOf(source, source.transform(row)!)) ?? true,
+    async includes(row) {
+      const transformed = keys && source.transform(row);
+      if (!transformed) return keys === undefined;
+      const key = await receivedKeyOf(source, transformed);
+      // A filter can contain a key by chance, and its row would be deleted unless it is written.
+      return keys.has(key) || deletable!.has(key);
+    },
     outdatedKeys: () =>
       remove({
         concerns: (record) => formOf(record) === "replaced",
         isSurplus: () => true,
         headers: [{ name: REPLACED_KEY_HEADER, value: null }],
       }),
-    surplusRows: () => remove({ concerns: (_record, key) => keys?.has(key) ?? true, isSurplus: isOld }),
+    surplusRows: () => remove({ concerns: (_record, key) => deletable?.has(key) ?? true, isSurplus: isOld }),
   };
 }
 
-/** @throws if the records of other tables or connectors could be taken for surplus rows of this table */
-async function checkOwnRecords(
-  { admin, name }: Connector,
-  { isRouted, received: { topic, keySchema } }: { isRouted: boolean; received: SinkRecord },
-): Promise<void> {
-  if (isRouted && keySchema?.name === undefined)
-    throw new Error(`Without schemas, the keys in ${topic} do not name their tables.`);
+/** The differences that the connector's keys ask for. */
+function ignoredKindsOf({ context }: Connector, { isPartial }: Known): Set<KeyDifference> {
+  const skipped = context.config["skipped.operations"] as readonly string[];
+  return new Set([
+    ...(isPartial ? (["missing"] as const) : []),
+    ...(skipped.includes("c") ? (["missing", "deleted"] as const) : []),
+    ...(skipped.includes("u") ? (["different"] as const) : []),
+  ]);
+}
+
+/** An extent finds rows by their primary keys, and a row that is then skipped as a bad record would count as deleted. */
+function allowsExtents({ isCapture, context, common }: Connector): boolean {
+  return isCapture || (!context.config["message.key.columns"] && common["errors.tolerance"] !== "all");
+}
+
+/** Returns why the records of another table or connector could be taken for surplus rows of this table, if they could. */
+async function otherWriterOf(
+  { admin, name, transform }: Connector,
+  { otherTopics = [] }: Known,
+  { original, example, received }: Record<"original" | "example" | "received", ConnectRecord>,
+): Promise<string | undefined> {
+  const { topic } = example;
+  const namesTable = received.keySchema?.name !== undefined && example.keySchema?.name === original.keySchema?.name;
+  const isConfused = (other: string): boolean =>
+    other === original.topic || (!namesTable && transform({ ...original, topic: other })?.topic === topic);
+  if (otherTopics.some(isConfused)) return `Other tables share ${topic}, and its keys do not name their tables.`;
   const other = (await unlessForbidden(admin.describeWorkloads()))?.workloads.find(
     (each) => each.kind === "connector" && each.name !== name && each.outputs.includes(topic),
   );
-  if (other) throw new Error(`The connector ${other.name} also writes to ${topic}.`);
+  return other && `The connector ${other.name} also writes to ${topic}.`;
 }
 
-/** Whether the user has chosen to keep removed rows. A comparison of the whole table cannot tell which ones were truncated. */
-function keepsRemovedRows({ isCapture, context }: Connector, { isCascade }: { isCascade: boolean }): boolean {
+/** Returns a reason if the user has chosen to keep removed rows. A comparison of the whole table cannot tell which ones were truncated. */
+function skippedRemovalsOf(
+  { isCapture, context }: Connector,
+  { isCascade }: { isCascade: boolean },
+): string | undefined {
   const skipped = isCapture ? "" : (context.properties["skipped.operations"] ?? "");
-  return (isCascade ? /\bd\b/i : /\b[dt]\b/i).test(skipped);
+  const isChosen = (isCascade ? /\bd\b/i : /\b[dt]\b/i).test(skipped);
+  return isChosen ? "Because of skipped.operations, they get no delete events." : undefined;
 }
 
-function remainingRowsOf({ found, keepsRows }: { found: Findings; keepsRows: boolean }): string | undefined {
-  if (keepsRows) return found.hasSurplus ? "Because of skipped.operations, they get no delete events." : undefined;
+function remainingRowsOf({ found, keepsRows }: { found: Findings; keepsRows: string | undefined }): string | undefined {
+  if (keepsRows) return found.hasSurplus ? keepsRows : undefined;
   if (!hasExpired(found.ranges)) return undefined;
   return "Rows whose last events have expired get no delete events. A capture keeps those events; see moldau capture adopt.";
 }
@@ -189,10 +229,10 @@ const OUTDATED = "~";
 function compareKeys(
   source: Connector<SourceConnector>,
   options: DifferenceOptions,
-  formOf: FormOf,
+  { formOf, ignored }: { formOf: FormOf; ignored: ReadonlySet<KeyDifference> },
 ): Promise<Findings> {
   return withComparison(source, options, async (inTask) => {
-    const keys = new KeyFilter();
+    const [keys, extraKeys] = [new KeyFilter(), new KeyFilter()];
     let ranges: readonly Range[] = [];
     let isEqual = true;
     let hasNewKey = false;
@@ -218,15 +258,18 @@ function compareKeys(
       ...inTask,
       onRanges: (before) => (ranges = before),
       copyOf: (sample) => topicCopy(source, sample, entriesOf),
-      onDifference(key) {
+      onDifference(key, kind) {
+        if (ignored.has(kind)) return;
         isEqual = false;
         const hasReplacedForm = key.startsWith(`${OUTDATED}r`);
         hasNewKey ||= hasReplacedForm;
-        keys.add(key.startsWith(OUTDATED) ? key.slice(key.indexOf(OUTDATED, 1) + 1) : key);
+        (kind === "extra" ? extraKeys : keys).add(
+          key.startsWith(OUTDATED) ? key.slice(key.indexOf(OUTDATED, 1) + 1) : key,
+        );
       },
     });
     const mayOnlyLackExpired = !source.isCapture && hasExpired(ranges) && rows.different + rows.extra === 0;
     isEqual ||= mayOnlyLackExpired && options.isUnlikely === true;
-    return { keys, ranges, isEqual, hasNewKey, hasSurplus: rows.extra > 0 };
+    return { keys, extraKeys, ranges, isEqual, hasNewKey, hasSurplus: rows.extra > 0 };
   });
 }

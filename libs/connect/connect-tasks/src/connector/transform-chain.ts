@@ -22,6 +22,8 @@ interface Link extends Step {
 
 export interface TransformChain {
   readonly transform: ApplyTransform;
+  /** Returns the classes of the transforms that change the topic of a record. */
+  routersOf(this: void, record: ConnectRecord): string[];
   /** Whether one of the transforms masks or removes fields. */
   readonly hidesData: boolean;
 }
@@ -99,7 +101,13 @@ export async function createTransformChain(
     const message = `${key} has no effect, because the key ${list} does not list its name. List it, or remove the key.`;
     findings.unused.push({ key, message });
   }
-  return { transform: (record) => applyAll(links, record), hidesData };
+  return { transform: (record) => applyAll(links, record), routersOf: (record) => routersOf(links, record), hidesData };
+}
+
+function routersOf([link, ...later]: readonly Link[], record: ConnectRecord): string[] {
+  const result = link && applyAll([link], record);
+  if (!result) return [];
+  return [...(result.topic === record.topic ? [] : [link.className]), ...routersOf(later, result)];
 }
 
 function applyAll(links: readonly Link[], given: ConnectRecord): ConnectRecord | null {

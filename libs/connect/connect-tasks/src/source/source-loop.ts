@@ -4,12 +4,11 @@
 import { setImmediate } from "node:timers/promises";
 import type { Position, SourceConnector, SourceContext, SourceItem } from "@moldau/connect";
 import { CaptureTask } from "../capture/capture-task";
-import { plainTopics } from "../capture/topic-difference";
+import { findDifference } from "../capture/topic-difference";
 import type { Connector } from "../connector/connector";
 import { BadRecord, messageOf, placeOfSource, type Step } from "../connector/failures";
 import type { Task } from "../connector/task";
 import { briefly, type Scope } from "../thread/scope";
-import { compareInTask } from "../verify/compare-in-task";
 import { type Commits, PeriodicCommits, type SourceOffset, TransactionalCommits } from "./commits";
 import { isState, OffsetStore } from "./offset-store";
 import { openSignals } from "./signals";
@@ -60,8 +59,10 @@ export async function runSource(task: Task<SourceConnector>): Promise<void> {
     state: store.state,
     openSignals: (options) => openSignals(task.connector, store, options),
     reportTables: (current) => void (task.tables = () => (capture?.isStarting ? undefined : current())),
-    compareTable: (name) => compareInTask(task.connector, name, () => stored),
-    tableTopics: capture ?? plainTopics(task.connector, { stored: () => stored, flush: () => commits.flush() }),
+    tableTopics: capture ?? {
+      compare: (name, known) =>
+        findDifference(task.connector, { ...known, name, stored: () => stored, flush: () => commits.flush() }),
+    },
     isExactlyOnce: scope.isExactlyOnce,
     offset: (partition = {}) => store.get(partition),
     onCommitted: (listener) => void listeners.push(listener),

@@ -1,10 +1,9 @@
-// Implements `SourceContext.compareTable`, with which change capture finds out whether a migration has changed any rows.
-import type { Position, SourceConnector, TableReader, TopicComparison } from "@moldau/connect";
+// Runs a comparison of a table with its topic beside the task of a change capture source.
+import type { Position, SourceConnector, TableReader } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
-import type { Range } from "../connector/topics";
 import { TableChangedError } from "./copies";
 import { temporaryDirectory } from "./keyed-files";
-import { compare, type CompareOptions } from "./verify";
+import type { CompareOptions } from "./verify";
 
 const ATTEMPTS_MAX = 5;
 const POLL_MS = 50;
@@ -40,22 +39,4 @@ export async function withComparison<T>(
       await Promise.all([table.close(), directory.close()]);
     }
   }
-}
-
-export function compareInTask(
-  source: Connector<SourceConnector>,
-  name: string,
-  stored: () => Position | undefined,
-): Promise<TopicComparison> {
-  return withComparison(source, { name, stored }, async (options) => {
-    let hasExpired = false;
-    const onRanges = (ranges: readonly Range[]): void => {
-      hasExpired = ranges.some(({ start }) => start > 0);
-    };
-    const { rows } = await compare(source, { ...options, onRanges });
-    if (!hasExpired) return { stale: rows.missing + rows.different, different: rows.different, surplus: rows.extra };
-    // Copies have rows whose last event has expired, and nothing shows what they hold.
-    const isUndecided = rows.different === 0 && rows.missing > 0;
-    return { stale: isUndecided ? undefined : rows.different, surplus: rows.extra || undefined };
-  });
 }

@@ -26,6 +26,7 @@ export interface Copy {
   readonly table?: string;
   readonly columns: readonly string[];
   readonly extraColumns?: CopyReader["extraColumns"];
+  readonly otherTypes?: CopyReader["otherTypes"];
   readonly settle?: Settle;
   /** Present if the copy is to have the values of the table's columns as they are. */
   readonly checksums?: CopyReader["checksums"];
@@ -203,6 +204,7 @@ export async function tableCopy(
     table: reader.name,
     columns: reader.columns,
     extraColumns: reader.extraColumns,
+    otherTypes: reader.otherTypes,
     checksums: keepsNames && keepsRows(source) && keepsRows(sink) ? reader.checksums : undefined,
     async create() {
       const [example] = await receivedBy({ source, sink }, [sample.transformed]);

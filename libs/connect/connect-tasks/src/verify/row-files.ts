@@ -23,6 +23,9 @@ export interface Difference extends Pick<RowDifference, "kind" | "key"> {
   readonly locator: string | undefined;
 }
 
+/** A `deleted` row is a missing one whose key the copy has had. */
+export type KeyDifference = RowDifference["kind"] | "deleted";
+
 /** Replaces a short cell of the copy that stood for a value that was not known yet. */
 export type Settle = (cell: string | null, index: number) => string | null;
 
@@ -31,7 +34,7 @@ export interface CompareOptions {
   /** Whether the copy can hold only one of the table's rows that share a key. A topic holds them all. */
   readonly hasOneRowPerKey?: boolean;
   /** Called for every key that differs, also beyond the listed ones, or that only a truncate event has removed. */
-  readonly onDifference?: ((key: string) => void) | undefined;
+  readonly onDifference?: ((key: string, kind: KeyDifference) => void) | undefined;
   /** Gets all rows that differ, some at a time. */
   readonly onDifferences?: ((differences: readonly Difference[]) => Promise<void>) | undefined;
 }
@@ -134,14 +137,14 @@ export class RowFiles {
         const found = isBefore(copy?.place, this.truncation) ? undefined : copy?.cells;
         // Only a truncate event hides this record. Compaction removes that event, and the row would return, so its key is
         // reported.
-        if (!wanted && !found && copy?.cells && !hasEvent) onDifference?.(key);
+        if (!wanted && !found && copy?.cells && !hasEvent) onDifference?.(key, "extra");
         if (!wanted && !found) continue;
         const differing =
           wanted && found ? columns.filter((_, index) => !isSame(wanted[index]!, found[index]!, index)) : [];
         const kind = kindOfRow({ isWanted: Boolean(wanted), isFound: Boolean(found), differs: differing.length > 0 });
         rows[hasEvent && kind !== "equal" ? "changing" : kind]++;
         if (!hasEvent && kind !== "equal") {
-          onDifference?.(key);
+          onDifference?.(key, kind === "missing" && copy ? "deleted" : kind);
           if (onDifferences) unreported.push({ kind, key, locator: copy?.locator });
           if (differences.length < DIFFERENCES_MAX) differences.push({ kind, key, columns: differing });
         }

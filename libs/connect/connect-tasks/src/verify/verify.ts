@@ -16,7 +16,7 @@ import { isState, OffsetStore } from "../source/offset-store";
 import { compareChecksums, type SummedRanges } from "./checksums";
 import { canBeRead, checkSink, type Copy, type Sample, TableChangedError, tableCopy, topicCopy } from "./copies";
 import { Readers } from "./readers";
-import { type Difference, type Entry, RowFiles } from "./row-files";
+import { type Difference, type Entry, type KeyDifference, RowFiles } from "./row-files";
 
 export interface CompareOptions {
   readonly table: TableReader;
@@ -37,7 +37,7 @@ export interface CompareOptions {
   onUnequalKeys?(ranges: readonly KeyRange[]): void;
   /** Replaces the comparison with the topic, or the sink's table, as it is. */
   copyOf?(sample: Sample): Promise<Copy>;
-  readonly onDifference?: (key: string) => void;
+  readonly onDifference?: (key: string, kind: KeyDifference) => void;
   readonly onDifferences?: (differences: readonly Difference[]) => Promise<void>;
   onProgress(this: void, activity: string, rows: number): void;
 }
@@ -95,7 +95,12 @@ export async function compare(source: Connector, options: CompareOptions): Promi
 
   const summed = await summedRanges(source, { table, copy }, counter(`Comparing the checksums of ${name}`));
   if (summed) options.onUnequalKeys?.(summed.unequal);
-  const found = { copy: copy.name, columns: copy.columns, extraColumns: copy.extraColumns };
+  const found = {
+    copy: copy.name,
+    columns: copy.columns,
+    extraColumns: copy.extraColumns,
+    otherTypes: copy.otherTypes,
+  };
   const equal = summed?.equalRows ?? 0;
   if (summed?.unequal.length === 0)
     return { ...found, rows: { equal, changing: 0, missing: 0, extra: 0, different: 0 }, differences: [] };

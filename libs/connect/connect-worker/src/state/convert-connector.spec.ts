@@ -1,6 +1,6 @@
 import { connectorRecord } from "./config-records";
 import { ConfigState } from "./config-state";
-import { convertConnector, inactiveKeyProblems, removedKeyProblems } from "./convert-connector";
+import { convertConnector, inactiveKeyProblems, keptDefaultsOf, removedKeyProblems } from "./convert-connector";
 import { StatusState } from "./status-state";
 
 const name = "sink";
@@ -79,10 +79,8 @@ describe("former defaults", () => {
     [{ "connector.class": "HttpSink", "logical.types": "convert" }, {}],
     [{ "connector.class": "S3Sink", "format.class": "JsonFormat" }, { "json.decimal.format": "BASE64" }],
     [{ "connector.class": "S3Sink", "format.class": "ParquetFormat" }, {}],
-    [
-      { "connector.class": "Custom", "key.converter": "ProtobufConverter", "key.converter.exact.schemas": "true" },
-      { "key.converter.time.digits": "3" },
-    ],
+    [{ "connector.class": "Custom", "key.converter": "ProtobufConverter", "key.converter.exact.schemas": "true" }, {}],
+    [{ "connector.class": "Custom", "key.converter": "ProtobufConverter" }, { "key.converter.exact.schemas": "false" }],
   ])("of %j are %j", (keys, added) => {
     const config = { name, ...keys };
     expect(convertConnector(workerWith(config), config).config).toEqual({ ...config, ...added });
@@ -99,6 +97,25 @@ describe("former defaults", () => {
     expect(inactiveKeyProblems(worker, converted)).toEqual([]);
     expect(inactiveKeyProblems(worker, config)[0]!.message).toContain("also set key.converter=JsonConverter.");
     expect(inactiveKeyProblems(worker, { ...config, "key.converter": "JsonConverter" })).toEqual([]);
+  });
+
+  it("drop a value that no longer exists, and reject it in a replacement", () => {
+    const config = { ...mysql, "stale.rows.handling.mode": "report" };
+    const worker = workerWith(config, { release: "0.7" });
+    expect(convertConnector(worker, config).config).toEqual({ ...mysql, [KEY]: "true" });
+    expect(inactiveKeyProblems(worker, config)[0]!.message).toContain("report no longer exists");
+  });
+
+  it("are listed for the doctor until they are replaced", () => {
+    const listed = (value: string, release: string) =>
+      keptDefaultsOf(workerWith(mysql), { config: { ...mysql, [KEY]: value }, release });
+    expect(listed("true", "0.7")).toBe(`${KEY}=true`);
+    expect([listed("false", "0.7"), listed("true", "0.8")]).toEqual([undefined, undefined]);
+  });
+
+  it("keep the schemas of a capture", () => {
+    const config = { name, "connector.class": "PostgresConnector", capture: "true" };
+    expect(convertConnector(workerWith(config), config).config["provide.base.types"]).toBe("false");
   });
 
   it("do not reach a new connector, or its replacement", () => {

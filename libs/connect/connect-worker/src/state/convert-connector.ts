@@ -31,6 +31,14 @@ const RELEASES_BY_VERSION: ReadonlyMap<unknown, string> = new Map([
   ["0.4.0", "0.4"],
 ]);
 
+/** The values that releases before 0.8 accepted, and whose behavior no longer exists. */
+const REMOVED_VALUES: ReadonlyMap<string, string> = new Map([
+  ["logical.types", "auto"],
+  ["stale.rows.handling.mode", "report"],
+  ["unavailable.value.handling.mode", "placeholder"],
+  ["zero.date.handling.mode", "report"],
+]);
+
 /** The keys that must be true, by each spelling of a sink's class. */
 const KEYS_OF_SINKS = [
   { classes: /(^|\.)JdbcSink(Connector)?$/, keys: [COERCION_KEY, RAW_ENCODINGS_KEY] },
@@ -87,7 +95,9 @@ export function inactiveKeyProblems({ store, settings }: Worker, given: Properti
   const converted = withFormerDefaults(given, settings);
   return Object.keys(given).flatMap((key) => {
     const converter = CONVERTER_SECTION.exec(key)?.[1];
-    if (converter === undefined || key in converted) return [];
+    if (key in converted) return [];
+    if (converter === undefined)
+      return { key, message: `${key}=${given[key]} no longer exists; see 0.8 in CHANGELOG.md. Remove the key.` };
     const className =
       settings.runtimeProperties[converter] ?? (converter.startsWith("h") ? "SimpleHeaderConverter" : "JsonConverter");
     const message = `In a connector of an earlier release, ${key} alone has no effect. Remove it, or also set ${converter}=${className}.`;
@@ -95,7 +105,20 @@ export function inactiveKeyProblems({ store, settings }: Worker, given: Properti
   });
 }
 
-/** Earlier releases ignored the keys of a converter that the connector did not name. `logical.types=auto` was a default. */
+/** The former defaults that a connector still has, for `moldau doctor`. */
+export function keptDefaultsOf(
+  { settings }: Worker,
+  { config, release }: Pick<StoredConnector, "config" | "release">,
+): string | undefined {
+  if (!RELEASES_WITH_FORMER_DEFAULTS.has(release)) return undefined;
+  const isOverridden = (key: string) => key === "json.decimal.format" && config["logical.types"] === "convert";
+  const kept = Object.entries(formerDefaultsOf({ ...settings.runtimeProperties, ...config })).filter(
+    ([key, value]) => config[key] === value && !isOverridden(key),
+  );
+  return kept.map((entry) => entry.join("=")).join(", ") || undefined;
+}
+
+/** Earlier releases ignored the keys of a converter that the connector did not name. */
 function withFormerDefaults(given: Properties, { runtimeProperties }: Worker["settings"]): Properties {
   const isOfWorker = (key: string): boolean => {
     const converter = /^(?:key|value|header)\.converter/.exec(key)?.[0];
@@ -104,9 +127,8 @@ function withFormerDefaults(given: Properties, { runtimeProperties }: Worker["se
   const inherited = Object.fromEntries(Object.entries(runtimeProperties).filter(([key]) => isOfWorker(key)));
   const former = formerDefaultsOf({ ...given, ...inherited });
   const isVoid = ([key, value]: [string, string]): boolean =>
-    key === "logical.types"
-      ? value.trim().toLowerCase() === "auto"
-      : CONVERTER_SECTION.test(key) && isOfWorker(key) && !(key in former);
+    REMOVED_VALUES.get(key) === value.trim().toLowerCase() ||
+    (CONVERTER_SECTION.test(key) && isOfWorker(key) && !(key in former));
   const config = Object.fromEntries(Object.entries(given).filter((entry) => !isVoid(entry)));
   const lacking = Object.entries(former).filter(([key]) => !Object.hasOwn(config, key) && !(key in inherited));
   return { ...config, ...Object.fromEntries(lacking) };

@@ -3,7 +3,7 @@ import type { Checkpoint, Position, SourceRecord } from "../data/record";
 import type { ConnectorDescription, Context, TaskContext } from "./context";
 import type { SourceState } from "./source-state";
 import type { TableTopics } from "./table-topics";
-import type { TableReader, TableStatus, TopicComparison } from "./tables";
+import type { TableReader, TableStatus } from "./tables";
 
 export interface SourceContext<C> extends TaskContext<C> {
   /** The offset that was stored for a source partition when the task started. The default partition is `{}`. */
@@ -35,12 +35,7 @@ export interface SourceContext<C> extends TaskContext<C> {
    * connector's status.
    */
   reportTables?(current: () => readonly TableStatus[]): void;
-  /**
-   * Compares a table of `openTable` with its topic. The task must continue yielding offsets meanwhile. It rejects if the topic
-   * is too large, incomplete or unreadable.
-   */
-  compareTable?(name: string): Promise<TopicComparison>;
-  /** Present in the task of a capture. */
+  /** Repairs the topics of change capture. Absent in a dry run. */
   readonly tableTopics?: TableTopics | undefined;
 }
 

@@ -60,6 +60,10 @@ export interface TableTopics {
     options: {
       readonly includesAll: boolean;
       readonly isUnlikely?: boolean | undefined;
+      /** The topic lacks rows on purpose, so only those that it has, or has had, can differ. */
+      readonly isPartial?: boolean | undefined;
+      /** The topics of the other tables, before the transforms. */
+      readonly otherTopics?: readonly string[] | undefined;
       readonly extent?: Extent | undefined;
     },
   ): Promise<TopicDifference>;

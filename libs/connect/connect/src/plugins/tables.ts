@@ -15,16 +15,6 @@ export interface TableStatus {
   readonly revision?: number | undefined;
 }
 
-/** How a topic differs from its table. */
-export interface TopicComparison {
-  /** The rows that the topic lacks, or has with other values. Undefined if only expired records could tell. */
-  readonly stale: number | undefined;
-  /** The number of stale rows that the topic has with other values. */
-  readonly different?: number;
-  /** The rows that only the topic has. Undefined if only expired records could tell. */
-  readonly surplus: number | undefined;
-}
-
 /** The rows after one key, up to and including another. A key is the texts of its columns, and an absent one is no limit. */
 export interface KeyRange {
   readonly after?: readonly string[] | undefined;
@@ -81,6 +71,8 @@ export interface CopyReader {
   readonly columns: readonly string[];
   /** The table's columns that the records lack. `dropped` came from the source, and should be gone. `others` may be the user's. */
   readonly extraColumns?: Readonly<Record<"dropped" | "others", readonly string[]>> | undefined;
+  /** The columns whose type is not the one that the copy would give them. */
+  readonly otherTypes?: readonly Readonly<Record<"column" | "found" | "expected", string>>[] | undefined;
   /** Reads the rows. The option `range` requires `checksums`. */
   rows(options?: {
     readonly withLocators?: boolean;

@@ -7,7 +7,6 @@ import {
   type SourceRecord,
   type Struct,
   type TableTopics,
-  type TopicComparison,
   type TopicDifference,
 } from "@moldau/connect";
 import { cascadesHeader, unavailableHeaders } from "@moldau/connectors-kit";
@@ -22,9 +21,9 @@ const table = { namespace: "s", name: "t" };
 /** The table has the rows 1 to 4. Each look at the end of the log finds it one position further. */
 async function start(
   state = new OffsetState(),
-  { found, compare }: { found?: TopicComparison; compare?: TableTopics["compare"] } = {},
+  { compare, keys }: { compare?: TableTopics["compare"]; keys?: Record<string, string> | undefined } = {},
 ) {
-  const properties = { "topic.prefix": "p" };
+  const properties = { "topic.prefix": "p", ...keys };
   const config = requireConfig({ config: changeCaptureConfig }, properties);
   const signals: string[] = [];
   let end = 0;
@@ -46,7 +45,6 @@ async function start(
     log,
     openSignals: async () => () => signals.splice(0),
     reportTables: (current: typeof statuses) => void (statuses = current),
-    ...(found && { compareTable: async () => found }),
     ...(compare && { tableTopics: { compare } }),
   };
   const capture = new ChangeCapture({
@@ -156,30 +154,11 @@ it("resolves the incident of a migration only with a snapshot that began after i
   await streamTo(2, "execute-snapshot");
   migrate();
   expect(await streamTo(9)).toEqual(["4 old old"]);
+  await streamTo(9);
   expect([...open]).toEqual(["stale-rows:s.t"]);
   await streamTo(99, "execute-snapshot");
   expect([...open]).toEqual([]);
 });
-
-it.each([
-  ["changed", { stale: 0, surplus: 2 }, "IN_SYNC", []],
-  ["changed", { stale: 1, surplus: 0 }, "STALE", ["stale-rows:s.t"]],
-  ["removed", { stale: 0, surplus: 2 }, "STALE", ["surplus-rows:s.t"]],
-] as const)(
-  "rows that may be %s, of which the comparison finds %j, leave the table %s",
-  async (reach, counts, expected, incidents) => {
-    const first = await start();
-    first.migrate(reach);
-    const { streamTo, open, warnings, stateOfTable, state } = await start(first.state, {
-      found: counts,
-    });
-    expect(stateOfTable()).toBe("CHECKING");
-    for (let round = 0; round < 2; round++) await streamTo(9);
-    expect([...open]).toEqual(incidents);
-    expect(warnings).toHaveLength(incidents.length);
-    expect((await start(state)).stateOfTable()).toBe(expected);
-  },
-);
 
 async function* nothing(): AsyncGenerator<never> {
   // The topic has no surplus row.
@@ -214,13 +193,15 @@ it.each([
 );
 
 it.each([
-  [{ stale: 0, surplus: 0 }, []],
-  [{ stale: 0, surplus: 2 }, ["surplus-rows:s.t"]],
-])("writes nothing to a topic that cannot be repaired, and reports %j as %j", async (found, incidents) => {
-  const compare = () => Promise.reject(new Error("Another connector writes to it."));
-  const { streamTo, open, migrate } = await start(undefined, { compare, found });
-  migrate("removed");
-  for (let round = 0; round < 5; round++) expect(await streamTo(9)).toEqual([]);
+  [{}, false, []],
+  [{ "snapshot.mode": "no_data" }, true, ["missed-changes"]],
+  [{ "snapshot.include.collection.list": "s.other" }, true, ["missed-changes"]],
+])("after a gap, a table with %j counts as partial: %s", async (keys, isPartial, incidents) => {
+  const compare = jest.fn(async () => ({ ...DIFFERENCE, isEqual: true }));
+  const { streamTo, open, capture } = await start(undefined, { compare, keys });
+  capture.states.repairs.suspectAll("The log is lost", { isGap: true });
+  for (let round = 0; round < 3; round++) await streamTo(9);
+  expect(compare.mock.calls).toEqual([["s.t", expect.objectContaining({ isPartial })]]);
   expect([...open]).toEqual(incidents);
 });
 

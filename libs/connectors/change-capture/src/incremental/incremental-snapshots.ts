@@ -37,7 +37,7 @@ type Progress = Partial<Pick<ChunkRequest, "after" | "rowsMax">> & { readonly ro
 type Request = Pick<ChunkRequest, "table" | "filter" | "kind"> & { readonly resumesAt?: Progress | undefined };
 type SnapshotContext = Pick<
   SourceContext<ChangeCaptureConfig>,
-  "connectorName" | "config" | "log" | "state" | "openSignals" | "compareTable" | "tableTopics"
+  "connectorName" | "config" | "log" | "state" | "openSignals" | "tableTopics"
 > &
   Partial<Pick<SourceContext<ChangeCaptureConfig>, "offset" | "properties">>;
 
@@ -89,7 +89,7 @@ export class IncrementalSnapshots<P> {
         if (difference)
           this.differences.set(qualifiedName(table), {
             ...difference,
-            needsExampleRow: capture.states.repairs!.lacksColumns(table),
+            needsExampleRow: capture.states.repairs.lacksColumns(table),
           });
         this.request(table, { kind });
       },
@@ -99,7 +99,7 @@ export class IncrementalSnapshots<P> {
     for (const { table } of this.work.requests.filter(isRepair))
       capture.states.suspect(table, { cause: `A repair of ${qualifiedName(table)} was interrupted`, reach: "removed" });
     this.remove(isRepair);
-    capture.states.repairs?.suspectUnrepaired();
+    capture.states.repairs.suspectUnrepaired();
     if (context.tableTopics?.watch) this.startCapture(context.tableTopics);
     this.showProgress();
   }
@@ -119,10 +119,10 @@ export class IncrementalSnapshots<P> {
     if (this.context.offset?.(this.capture.sourcePartition)) this.replay = {};
     topics.watch!({
       topics: () => states.topicsOfTables(),
-      stale: () => (this.replay ? undefined : states.repairs!.staleTables()),
+      stale: () => (this.replay ? undefined : states.repairs.staleTables()),
       suspect: (name, cause) => states.suspect(name, { cause, reach: "removed" }),
       heirs: () => states.heirs,
-      noteBadRow: (name, message) => states.repairs!.noteBadRow(name, message),
+      noteBadRow: (name, message) => states.repairs.noteBadRow(name, message),
     });
   }
 
@@ -254,12 +254,12 @@ export class IncrementalSnapshots<P> {
     if (difference === undefined || window.chunk.next !== undefined) return;
     for await (const removals of difference.surplusRows()) {
       // A row that could not be written looks like one that the table no longer has.
-      if (this.capture.states.repairs!.hasBadRow(name)) break;
+      if (this.capture.states.repairs.hasBadRow(name)) break;
       yield [...removals, checkpoint];
     }
     this.differences.delete(name);
     this.showProgress();
-    this.capture.states.repairs!.noteRepaired(name);
+    this.capture.states.repairs.noteRepaired(name);
     yield [checkpoint];
   }
 
@@ -281,7 +281,7 @@ export class IncrementalSnapshots<P> {
         return false;
       }
       this.lastReadMs = performance.now() - startedMs;
-      this.capture.states.repairs?.noteChunkRead(qualifiedName(request.table));
+      this.capture.states.repairs.noteChunkRead(qualifiedName(request.table));
       this.phase = { name: "holding", window: new ChunkWindow(chunk), until: await source.endOfLog() };
     } catch (error) {
       // A table that cannot be read must not stop the stream of the others.

@@ -9,7 +9,7 @@ import { incident, incidentKeyOf } from "@moldau/problems";
 import { sharedTopics, tableTopic } from "../names";
 import { qualifiedName, type TableId } from "../table";
 import { type Cause, Extents, UNKNOWN } from "./extents";
-import { restartCommand } from "./incidents";
+import { reportMissedChanges, restartCommand, snapshotCommand } from "./incidents";
 import { badRowText, type StatesContext, type Suspicion, type TableEntries } from "./table-entries";
 
 /** An incremental snapshot that the connector takes by itself. */
@@ -26,6 +26,7 @@ interface Tables {
   topicsOfTables(): ReadonlyMap<string, string>;
   unreadTables(): readonly string[] | undefined;
   tableOf(name: string): TableId;
+  isPartial(name: string): boolean;
   suspect(table: TableId | string, suspicion: Suspicion, cause?: Cause): void;
   reportSurplus(name: string, cause: { message: string }): void;
 }
@@ -127,15 +128,16 @@ export class Repairs {
     state?.set(`key-schema:${name}`, text);
   }
 
-  /** Marks all tables as suspect, because a capture has missed a part of the database's log. */
-  suspectAll(cause: string): void {
-    for (const name of this.states.topicsOfTables().keys()) this.states.suspect(name, { cause, reach: "removed" });
+  /** Marks all tables as suspect, because the topics and the database's log have parted. */
+  suspectAll(cause: string, { isGap }: Pick<Suspicion, "isGap"> = {}): void {
+    for (const name of this.states.topicsOfTables().keys())
+      this.states.suspect(name, { cause, reach: "removed", isGap });
   }
 
   /** The result of a comparison is not stored, so the next task compares each table with an unfinished repair again. */
   suspectUnrepaired(): void {
     for (const [name, { staleBecause, isRepairing, hasSurplus, hasBadRow }] of this.entries.all) {
-      // What any other connector has only reported would be reported again.
+      // A table that cannot be compared would only be reported again.
       if (!this.context.config.capture && !isRepairing) continue;
       const cause =
         (hasBadRow && badRowText(name)) ?? staleBecause ?? (hasSurplus && `Rows have left ${name} without events`);
@@ -177,28 +179,47 @@ export class Repairs {
     this.suspectReached(name, this.extents.end(name, referring));
   }
 
-  /** Ends a suspicion. `found` is undefined if the table cannot be read. */
+  /** Ends a suspicion. `found` is an error if the table cannot be compared with its topic. */
   judge(
     name: string,
-    found: Pick<TopicDifference, "isEqual" | "hasNewKey" | "remainingRows"> | undefined,
+    found: Pick<TopicDifference, "isEqual" | "hasNewKey" | "remainingRows"> | Error,
   ): Repair | undefined {
     const { suspicion, hasSurplus } = this.entries.get(name)!;
-    const { cause, reach, isUnlikely, isFrequent } = suspicion!;
+    const { cause, reach, isUnlikely, isFrequent, isGap } = suspicion!;
     this.entries.update(name, { suspicion: undefined });
-    if (found?.remainingRows && reach === "removed" && !isUnlikely && !(isFrequent && hasSurplus)) {
+    if (!this.states.topicsOfTables().has(name)) return void this.noteRepaired(name);
+    if (!("isEqual" in found)) return void this.noteUncompared(name, suspicion!, found);
+    if (found.remainingRows && reach === "removed" && !isUnlikely && !(isFrequent && hasSurplus)) {
       const message = `${cause}. Its copies may have rows that the table no longer has. ${found.remainingRows}`;
       this.states.reportSurplus(name, { message });
     }
-    if (found?.isEqual || !this.states.topicsOfTables().has(name)) return void this.noteRepaired(name);
+    if (isGap && this.states.isPartial(name)) {
+      const message = `${cause}. Rows that were inserted into ${name} meanwhile cannot be told from those that its snapshot leaves out.`;
+      reportMissedChanges(this.context.log, message, { ifChanged: true });
+    }
+    if (found.isEqual) return void this.noteRepaired(name);
     const table = this.states.tableOf(name);
     this.entries.update(name, {
       staleBecause: cause,
       isRepairing: true,
-      needsAllRows: found?.hasNewKey || this.needsAllRows(name) || undefined,
+      needsAllRows: found.hasNewKey || this.needsAllRows(name) || undefined,
     });
-    if (!this.hasBadRow(name))
-      this.entries.reportStale(table, `${cause}, so its topic ${found ? "differs" : "may differ"} from the table.`);
-    return found && { table, kind: "difference" };
+    if (!this.hasBadRow(name)) this.entries.reportStale(table, `${cause}, so its topic differs from the table.`);
+    return { table, kind: "difference" };
+  }
+
+  private noteUncompared(name: string, suspicion: Suspicion, error: Error): void {
+    const { config, log } = this.context;
+    const message = `${suspicion.cause}, and its topic cannot be repaired. ${error.message}`;
+    if (!config.capture) {
+      if (suspicion.isUnlikely)
+        return log.warn(`${message} To read its rows again, run: ${snapshotCommand(this.context, name)}`);
+      if (suspicion.wasEmptied) this.states.reportSurplus(name, { message });
+      if (suspicion.isOnlyRemoval) return;
+    }
+    const isReported = suspicion.isFrequent && this.entries.get(name)?.staleBecause === suspicion.cause;
+    this.entries.update(name, { staleBecause: suspicion.cause, isRepairing: undefined });
+    if (!isReported && !this.hasBadRow(name)) this.entries.reportStale(this.states.tableOf(name), message);
   }
 
   /** Notes that the topic equals its table. That also resolves incidents from before the connector was adopted as a capture. */

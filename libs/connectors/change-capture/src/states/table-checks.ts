@@ -5,7 +5,7 @@
 //   catching-up → comparing     the stream has passed that time, and with it the updates with which a migration fills a column
 //   comparing → idle            the worker has compared the table with its topic
 //   any → idle                  a migration has locked the table, so the others go first
-import type { Extent, TopicComparison, TopicDifference } from "@moldau/connect";
+import type { Extent, TopicDifference } from "@moldau/connect";
 import type { ChunkSource } from "../incremental/chunks";
 import type { TableId } from "../table";
 import type { Repair } from "./repairs";
@@ -16,18 +16,11 @@ interface Check<P> {
   readonly name: string;
   suspicion: Suspicion;
   readonly until: P;
-  /** The number of earlier comparisons that a later suspicion has invalidated. */
-  readonly repeats: number;
   extent?: Extent | undefined;
-  /** Undefined until the comparison begins, and "pending" while it runs. */
-  result?:
-    | "pending"
-    | { readonly found?: TopicComparison | undefined; readonly difference?: TopicDifference | undefined };
+  /** Undefined until the comparison begins, and "pending" while it runs. An "unwritten" table has no events to compare. */
+  result?: "pending" | "unwritten" | TopicDifference | Error;
 }
 
-const EQUAL: TopicComparison = { stale: 0, surplus: 0 };
-/** If a table keeps becoming suspect during its comparison, the result is accepted after this many repeats. */
-const REPEATS_MAX = 3;
 /** Under frequent suspicions, comparisons and repairs read a table for at most a quarter of the time. */
 const REST_PER_WORK = 3;
 const LOCK_TEST_MS = 1000;
@@ -42,7 +35,7 @@ export class TableChecks<P> {
   private lockTestDueMs = 0;
 
   constructor(
-    private readonly context: Pick<StatesContext, "config" | "log" | "compareTable" | "tableTopics">,
+    private readonly context: Pick<StatesContext, "config" | "tableTopics">,
     private readonly states: TableStates,
     private readonly source: Pick<ChunkSource<P>, "tables" | "endOfLog" | "isLocked">,
     private readonly listener: { onResult(): void; onRepair(repair: Repair, difference?: TopicDifference): void },
@@ -63,7 +56,7 @@ export class TableChecks<P> {
         if (this.nextSuspicion() === undefined && performance.now() >= this.lockTestDueMs) this.passedOver.clear();
         const next = this.nextSuspicion();
         if (next === undefined) break;
-        this.check = { ...next, until: await source.endOfLog(), repeats: 0 };
+        this.check = { ...next, until: await source.endOfLog() };
       }
       const { check } = this;
       const isDue = check.result === undefined && hasReached(check.until);
@@ -75,9 +68,7 @@ export class TableChecks<P> {
       if (isDue) this.compare(check);
       if (check.result === undefined || check.result === "pending") break;
       states.list(await source.tables());
-      if (check.result.difference ?? this.context.config.capture)
-        this.concludeDifference(check, check.result.difference);
-      else await this.conclude(check, check.result.found);
+      this.conclude(check, check.result);
       hasChanged = true;
     }
     for (const repair of states.reviewNewColumns()) listener.onRepair(repair);
@@ -87,7 +78,7 @@ export class TableChecks<P> {
   private nextSuspicion(except?: string) {
     return this.states.nextSuspicion(
       (name) => performance.now() < (this.restEndsMs.get(name) ?? 0),
-      (name) => name === except || this.passedOver.has(name) || this.states.repairs?.awaitsParent(name) === true,
+      (name) => name === except || this.passedOver.has(name) || this.states.repairs.awaitsParent(name),
     );
   }
 
@@ -116,76 +107,36 @@ export class TableChecks<P> {
     const { name } = check;
     if (check.suspicion.isFrequent) this.startedMs.set(name, performance.now());
     check.suspicion = states.suspicionOf(name) ?? check.suspicion;
-    check.extent = states.repairs?.beginCheck(name, { hasEvents: states.hasEvents(name) });
+    check.extent = states.repairs.beginCheck(name, { hasEvents: states.hasEvents(name) });
     const { reach, isUnlikely, isFrequent, isOnlyRemoval } = check.suspicion;
     const isUnwritten = reach === "changed" && states.hasEvents(name) === false;
-    if (isUnwritten && !context.config.capture) check.result = { found: EQUAL };
-    else if (context.tableTopics)
-      this.awaitComparison(
-        check,
-        context.tableTopics
-          .compare(name, {
-            includesAll: states.repairs!.needsAllRows(name),
-            isUnlikely: [isUnlikely, isFrequent, isOnlyRemoval].includes(true),
-            extent: check.extent,
-          })
-          .then(
-            (difference) => ({ difference }),
-            async (error: Error) => {
-              if (context.config.capture || !context.compareTable) throw error;
-              context.log.info(`The topic of ${name} cannot be repaired. ${error.message}`);
-              return { found: await context.compareTable(name) };
-            },
-          ),
-      );
-    else if (context.compareTable === undefined) check.result = { found: undefined };
-    else
-      this.awaitComparison(
-        check,
-        context.compareTable(name).then((found) => ({ found })),
-      );
-  }
-
-  private awaitComparison(check: Check<P>, comparison: Promise<Exclude<Check<P>["result"], string>>): void {
-    check.result = "pending";
-    void comparison
-      .catch(({ message }: Error) => {
-        this.context.log.info(`${check.name} was not compared with its topic. ${message}`);
-        return {};
-      })
+    check.result = isUnwritten && !context.config.capture ? "unwritten" : "pending";
+    if (check.result === "unwritten") return;
+    const comparison = context.tableTopics?.compare(name, {
+      includesAll: states.repairs.needsAllRows(name),
+      isUnlikely: [isUnlikely, isFrequent, isOnlyRemoval].includes(true),
+      isPartial: states.isPartial(name),
+      otherTopics: [...states.topicsOfTables()].flatMap(([each, topic]) => (each === name ? [] : topic)),
+      extent: check.extent,
+    });
+    void (comparison ?? Promise.reject(new Error("The task runs without a worker.")))
+      .catch((error: Error) => error)
       .then((result) => {
         check.result = result;
         this.listener.onResult();
       });
   }
 
-  /** Ends a check with a repair. A repair does no harm after a later suspicion, so it never waits for another comparison. */
-  private concludeDifference({ name, suspicion, extent }: Check<P>, difference: TopicDifference | undefined): void {
+  /** A repair does no harm after a later suspicion, so it never waits for another comparison. */
+  private conclude({ name, suspicion, extent }: Check<P>, result: "unwritten" | TopicDifference | Error): void {
     const { states } = this;
     const latest = states.suspicionOf(name);
     this.check = undefined;
     if (latest === undefined) return;
-    const repair = states.repairs!.judge(name, difference);
-    states.repairs!.endCheck(name, { extent, referring: difference?.referring });
+    const difference = result === "unwritten" || !("isEqual" in result) ? undefined : result;
+    const repair = states.repairs.judge(name, result === "unwritten" ? { isEqual: true, hasNewKey: false } : result);
+    states.repairs.endCheck(name, { extent, referring: difference?.referring });
     if (repair) this.listener.onRepair(repair, difference);
     if (latest !== suspicion) states.renewSuspicion(name, latest);
-  }
-
-  /** Ends a check that no repair can follow. If the table became suspect again meanwhile, it is compared again. */
-  private async conclude(
-    { name, suspicion, repeats, extent }: Check<P>,
-    found: TopicComparison | undefined,
-  ): Promise<void> {
-    const { states } = this;
-    const latest = states.suspicionOf(name);
-    this.check = undefined;
-    if (latest === undefined) return;
-    if (latest !== suspicion && repeats < REPEATS_MAX) {
-      this.check = { name, suspicion: latest, until: await this.source.endOfLog(), repeats: repeats + 1 };
-      return;
-    }
-    states.report(name, found ?? (states.isSkipped(name) ? EQUAL : undefined));
-    states.repairs?.endCheck(name, { extent, referring: undefined });
-    if (latest !== suspicion) states.suspect(name, latest);
   }
 }

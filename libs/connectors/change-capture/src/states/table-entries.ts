@@ -8,7 +8,7 @@ import { restartCommand, snapshotCommand } from "./incidents";
 
 export type StatesContext = Pick<
   SourceContext<ChangeCaptureConfig>,
-  "connectorName" | "config" | "properties" | "log" | "state" | "reportTables" | "compareTable" | "tableTopics"
+  "connectorName" | "config" | "properties" | "log" | "state" | "reportTables" | "tableTopics"
 >;
 
 /** A reason to believe that rows of a table have changed without events. */
@@ -23,6 +23,8 @@ export interface Suspicion {
   readonly wasEmptied?: boolean | undefined;
   /** Nothing but a removal has happened, so every row that the table has now has its event. */
   readonly isOnlyRemoval?: boolean | undefined;
+  /** The log has left out changes, so new rows may have no event. */
+  readonly isGap?: boolean | undefined;
   /** Ordinary writes cause this suspicion, so there is a pause between the comparisons of the table. */
   readonly isFrequent?: boolean | undefined;
 }
@@ -31,7 +33,7 @@ export interface Suspicion {
 export interface Entry {
   suspicion?: Suspicion | undefined;
   staleBecause?: string | undefined;
-  /** The connector has begun to repair the stale rows by itself. */
+  /** The connector has begun to repair the stale rows. It cannot if the topic cannot be compared with the table. */
   isRepairing?: true | undefined;
   /**
    * The topic has rows that the table no longer has. The task does not learn when a user acknowledges the incident, so this

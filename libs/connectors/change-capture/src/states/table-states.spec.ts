@@ -6,18 +6,13 @@ const TRUNCATION = (states: TableStates) => states.noteTruncated(TABLE);
 const MIGRATION = (states: TableStates) => states.suspect(TABLE, { cause: "It was altered", reach: "changed" });
 const VACUUM = (states: TableStates) =>
   states.suspect(TABLE, { cause: "It was rewritten", reach: "removed", isUnlikely: true });
-const found = (stale?: number, surplus?: number) => ({ stale, surplus });
 
 it.each([
-  ["a truncation of no rows", [], [TRUNCATION], found(0, 0)],
-  ["a truncation", ["surplus-rows"], [TRUNCATION], found(0, 2)],
-  ["a truncation without a comparison", ["surplus-rows"], [TRUNCATION], undefined],
-  ["a truncation with expired records", ["surplus-rows"], [TRUNCATION], found()],
-  ["a migration after a truncation", ["surplus-rows", "stale-rows"], [TRUNCATION, MIGRATION], undefined],
-  ["a migration whose rows all have retained events", [], [MIGRATION], found(0)],
-  ["a migration of rows with expired events", ["stale-rows"], [MIGRATION], found()],
-  ["maintenance with expired records", [], [VACUUM], found()],
-])("%s opens %j", (_, expected, events, comparison) => {
+  ["a truncation", ["surplus-rows"], [TRUNCATION]],
+  ["a migration", ["stale-rows"], [MIGRATION]],
+  ["a migration after a truncation", ["surplus-rows", "stale-rows"], [TRUNCATION, MIGRATION]],
+  ["maintenance", [], [VACUUM]],
+])("if the topic cannot be compared, %s opens %j", (_, expected, events) => {
   const keys: string[] = [];
   const incidents = { open: ({ key }: { key: string }) => keys.push(key), resolve: jest.fn() };
   const states = new TableStates({
@@ -25,11 +20,10 @@ it.each([
     config: { "skipped.operations": ["t"], "topic.prefix": "shop" },
     properties: {},
     log: { info: jest.fn(), warn: jest.fn(), incidents },
-    compareTable: jest.fn(),
   } as unknown as StatesContext);
   states.noteCreated(TABLE);
   for (const event of events) event(states);
-  states.report("public.orders", comparison);
+  expect(states.repairs.judge("public.orders", new Error("Its records have no key."))).toBeUndefined();
   expect(keys.map((key) => key.split(":")[0])).toEqual(expected);
 });
 
@@ -41,11 +35,10 @@ it.each([
   const strategy = `io.debezium.schema.${name}TopicNamingStrategy`;
   const states = new TableStates({
     config: { "topic.prefix": "shop", "topic.delimiter": ".", "topic.naming.strategy": strategy },
-    tableTopics: {},
     reportTables: (report: typeof statuses) => (statuses = report),
   } as unknown as StatesContext);
   states.list(["заказы", "товары", "цены"].map((each) => ({ namespace: "public", name: each })));
   states.publish();
   expect(statuses().map(({ state }) => state)).toEqual(expected);
-  expect([...states.repairs!.staleTables()!.keys()]).toEqual(stale);
+  expect([...states.repairs.staleTables()!.keys()]).toEqual(stale);
 });

@@ -5,15 +5,15 @@
 //
 //   SNAPSHOTTING → IN_SYNC        the table has been read
 //   IN_SYNC → CHECKING            rows may have changed without events
-//   CHECKING → IN_SYNC, STALE     the topic equals the table; it differs, or cannot be compared
-//   STALE → REPAIRING             a snapshot of the whole table is requested
-//   REPAIRING → IN_SYNC, STALE    it has ended; it has failed, was stopped, or began before another migration
-import { reportIncident, type TableStatus, type TopicComparison } from "@moldau/connect";
+//   CHECKING → IN_SYNC            the topic equals the table
+//   CHECKING → REPAIRING, STALE   it differs; it cannot be compared
+//   STALE → REPAIRING             a user requests a snapshot of the whole table
+//   REPAIRING → IN_SYNC, STALE    the snapshot has ended; it has failed, was stopped, or began before another migration
+import { reportIncident, type TableStatus } from "@moldau/connect";
 import { incident, incidentKeyOf } from "@moldau/problems";
 import { tableTopic } from "../names";
 import { qualifiedName, type TableId } from "../table";
 import { type Cause, UNKNOWN } from "./extents";
-import { snapshotCommand } from "./incidents";
 import { type Repair, Repairs } from "./repairs";
 import { badRowText, type StatesContext, type Suspicion, TableEntries } from "./table-entries";
 
@@ -24,14 +24,13 @@ const REACHES: readonly Suspicion["reach"][] = ["changed", "added", "removed"];
  * connector began with stored offsets and no such record, as after a migration from Debezium.
  */
 const KNOWS_EVENTS = "knows-events";
-/** The delay of the warning about a new column that no event has yet. An application usually writes the column soon. */
+/** How long a new column may be in no event. An application usually writes the column soon. */
 const NEW_COLUMN_GRACE_MS = 30_000;
 
 export class TableStates {
   /** The tables that inherit from each listed table that has any. */
   heirs: ReadonlyMap<string, readonly string[]> = new Map();
-  /** Present unless the connector's keys rule out repairs. Without it, differences are only reported. */
-  readonly repairs: Repairs | undefined;
+  readonly repairs: Repairs;
   private tables = new Map<string, TableId>();
   private readonly parents = new Map<string, Pick<TableStatus, "parents">>();
   private readonly entries: TableEntries;
@@ -53,9 +52,13 @@ export class TableStates {
   private readonly firstRevision = Date.now();
   private readonly revisions = new Map<string, number>();
 
-  constructor(private readonly context: StatesContext) {
+  /** `isPartial` says whether the snapshot leaves out rows of a table on purpose. */
+  constructor(
+    private readonly context: StatesContext,
+    readonly isPartial: (name: string) => boolean = () => false,
+  ) {
     this.entries = new TableEntries(context);
-    this.repairs = context.tableTopics && new Repairs(context, this.entries, this);
+    this.repairs = new Repairs(context, this.entries, this);
   }
 
   get listed(): TableId[] {
@@ -188,7 +191,7 @@ export class TableStates {
     this.tables.delete(name);
     this.revisions.delete(name);
     this.topics = undefined;
-    this.repairs?.noteAbsent(name);
+    this.repairs.noteAbsent(name);
     this.entries.resolve(name);
     this.entries.update(name, {
       suspicion: undefined,
@@ -206,13 +209,7 @@ export class TableStates {
   noteTruncated(table: TableId): void {
     if (this.hasEvents(table) === false) return;
     const name = qualifiedName(table);
-    const cause = this.repairs
-      ? `${name} was truncated`
-      : `${name} was truncated, but its copies keep their rows. For truncate events, set skipped.operations to none`;
-    // Only the topic shows whether the table still had any rows.
-    if (this.repairs ?? this.context.compareTable)
-      this.suspect(name, { cause, reach: "removed", wasEmptied: true, isOnlyRemoval: true });
-    else this.reportSurplus(name, { message: `${cause}.` });
+    this.suspect(name, { cause: `${name} was truncated`, reach: "removed", wasEmptied: true, isOnlyRemoval: true });
   }
 
   /** Notes a column that copies still lack. A sink learns of a column only from a record that has it. */
@@ -221,7 +218,7 @@ export class TableStates {
     const { columns = [], warnAtMs = hasValues ? Date.now() + NEW_COLUMN_GRACE_MS : undefined } =
       this.entries.get(name)?.lacking ?? {};
     this.entries.update(name, { lacking: { columns: [...new Set(columns).add(column)], warnAtMs } });
-    if (hasValues) this.repairs?.noteNewDefault(table, column);
+    if (hasValues) this.repairs.noteNewDefault(table, column);
   }
 
   /** Forgets columns that copies no longer lack, because they have been written or dropped. */
@@ -234,7 +231,7 @@ export class TableStates {
 
   /** Puts the table under suspicion. A known `cause` lets a capture read less of the table. */
   suspect(table: TableId | string, suspicion: Suspicion, cause: Cause = UNKNOWN): void {
-    if (this.repairs?.noteCause(nameOf(table), cause) ?? true) this.renewSuspicion(nameOf(table), suspicion);
+    if (this.repairs.noteCause(nameOf(table), cause)) this.renewSuspicion(nameOf(table), suspicion);
   }
 
   /** Renews a suspicion whose cause has been noted. */
@@ -244,8 +241,9 @@ export class TableStates {
     const wasEmptied = earlier.wasEmptied ?? latest.wasEmptied;
     const isOnlyRemoval = earlier.isOnlyRemoval && latest.isOnlyRemoval;
     const isFrequent = earlier.isFrequent && latest.isFrequent;
+    const isGap = earlier.isGap ?? latest.isGap;
     this.entries.update(name, {
-      suspicion: { ...(earlier.isUnlikely ? latest : earlier), reach, wasEmptied, isOnlyRemoval, isFrequent },
+      suspicion: { ...(earlier.isUnlikely ? latest : earlier), reach, wasEmptied, isOnlyRemoval, isFrequent, isGap },
       isCovered: undefined,
     });
   }
@@ -270,61 +268,29 @@ export class TableStates {
     return this.requested.has(name) ? undefined : this.entries.get(name)?.suspicion;
   }
 
-  /**
-   * Ends a suspicion that no repair follows, and reports stale and surplus rows. `found` is undefined if the table could not be
-   * compared.
-   */
-  report(name: string, found: TopicComparison | undefined): void {
-    const { log } = this.context;
-    const { cause, reach, isUnlikely, wasEmptied, isOnlyRemoval } = this.entries.get(name)!.suspicion!;
-    this.entries.update(name, { suspicion: undefined });
-    // A topic can lack rows for other reasons, such as snapshot.mode, and a routine change of a column is not the cause of that.
-    const outdated = isUnlikely && reach === "changed" ? (found?.different ?? found?.stale) : found?.stale;
-    // The counts of stale rows and of surplus rows in the topic. Undefined means that a count is unknown.
-    const [stale, surplus] = [outdated ?? (isOnlyRemoval ? 0 : undefined), found?.surplus];
-    if (stale === undefined && !surplus && isUnlikely)
-      return void log.warn(`${cause}. To read its rows again, run: ${snapshotCommand(this.context, name)}`);
-    // Other causes, such as skipped.operations, also leave rows in a topic.
-    const mayHaveSurplus =
-      reach === "removed" && (surplus === undefined ? !isUnlikely : surplus > 0) && this.hasEvents(name) !== false;
-    if (mayHaveSurplus && (found || wasEmptied)) {
-      const message = `${cause}. The topic and its copies ${surplus ? `have ${surplus}` : "may have"} rows that the table no longer has.`;
-      this.reportSurplus(name, { message });
-    }
-    if (stale === 0) return void this.entries.resolve(name);
-    const table = this.tables.get(name)!;
-    this.entries.update(name, { staleBecause: cause, isRepairing: undefined });
-    this.entries.reportStale(
-      table,
-      `${cause}. No events describe that, so in the topic and its copies, older rows ${stale !== undefined ? "are" : "may be"} missing or outdated.`,
-    );
-  }
-
-  /**
-   * Returns the snapshots that bring new columns to the copies. If repairs are off, it warns of columns that copies have lacked
-   * for long.
-   */
+  /** Returns the snapshots that bring new columns to the copies. */
   reviewNewColumns(): Repair[] {
     const repairs: Repair[] = [];
-    const { config, properties } = this.context;
-    const isEager = config.capture || properties["stale.rows.handling.mode"] !== undefined;
     for (const [name, { lacking, suspicion, staleBecause }] of this.entries.all) {
       const table = this.tables.get(name);
       if (!lacking || !table || suspicion || staleBecause || this.requested.has(name)) continue;
-      const isOverdue = Date.now() >= (lacking.warnAtMs ?? Infinity);
-      // A sample repeats rows, so by default the table's next change gets the chance to bring the columns.
-      if (this.repairs && (isOverdue || isEager)) {
-        repairs.push({ table, kind: "sample" });
-        this.entries.update(name, { lacking: undefined });
-      } else if (isOverdue) {
-        this.entries.update(name, { lacking: { columns: lacking.columns } });
-        if (this.hasEvents(name) === false) continue;
-        this.context.log.warn(
-          `${name} is idle. ${lackingText(lacking.columns)} To write them now, run: ${snapshotCommand(this.context, name)}`,
-        );
-      }
+      // A sample repeats rows. Unless all tables have keys, the table's next change gets the chance to bring the columns.
+      const isDue = this.context.config["skip.tables.without.key"] || Date.now() >= (lacking.warnAtMs ?? Infinity);
+      if (!isDue || !this.mayRepeatRows(name)) continue;
+      repairs.push({ table, kind: "sample" });
+      this.entries.update(name, { lacking: undefined });
     }
     return repairs;
+  }
+
+  /** A row must not reach a topic that leaves it out, and the row of an outbox would become a second message. */
+  private mayRepeatRows(name: string): boolean {
+    const { config, properties } = this.context;
+    return (
+      !this.isPartial(name) &&
+      !config["skipped.operations"].some((op) => op === "c" || op === "u") &&
+      !Object.values(properties).some((value) => value.trim().endsWith("EventRouter"))
+    );
   }
 
   /** Call this and `noteSnapshotEnd` only for a snapshot of the whole table. */
@@ -370,12 +336,11 @@ export class TableStates {
     const omission = this.unstreamed.get(name) ?? (this.skipped.has(name) && "It has no key.");
     if (omission && this.waiting.has(name)) return { name, state: "SNAPSHOTTING", rows: 0, detail: omission };
     if (omission) return { name, state: "SKIPPED", detail: omission };
-    const sharing = this.repairs?.sharingTables().get(name);
+    const sharing = this.repairs.sharingTables().get(name);
     if (sharing && rows === undefined) return { name, state: "STALE", detail: sharing };
-    if (this.repairs?.hasBadRow(name) && rows === undefined)
+    if (this.repairs.hasBadRow(name) && rows === undefined)
       return { name, state: "STALE", detail: `${badRowText(name)}.` };
-    if (staleBecause && suspicion && rows === undefined && this.repairs)
-      return { name, state: "CHECKING", detail: `${staleBecause}.` };
+    if (staleBecause && suspicion && rows === undefined) return { name, state: "CHECKING", detail: `${staleBecause}.` };
     if (staleBecause)
       return { name, state: rows === undefined ? "STALE" : "REPAIRING", rows, detail: `${staleBecause}.` };
     if (rows !== undefined) return { name, state: "SNAPSHOTTING", rows };

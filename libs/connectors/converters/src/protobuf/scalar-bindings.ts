@@ -61,7 +61,10 @@ export function timeReaderOf(field: DescField, options: ProtobufOptions): Omit<S
         throw new check.Mismatch("has nanoseconds. To keep them, set the converter's time.digits=9");
       if (digits > 3)
         return inField(field.name, () => int64(exactUnits(BigInt(ms) * 1_000_000n + BigInt(restNanos), digits)));
-      if (restNanos !== 0) options.onDroppedDigits?.(field.name);
+      if (restNanos !== 0 && !options.cutsTimes)
+        throw new check.Mismatch(
+          "is finer than milliseconds. Set the converter's time.digits=9 to keep it, or 3 to cut it",
+        );
       return ms;
     },
   };

@@ -21,7 +21,8 @@ export interface ProtobufOptions {
   readonly isExact: boolean;
   /** The fractional digits of a second that are read from times. The default is 3. */
   readonly timeDigits?: TimeDigits;
-  onDroppedDigits?(fieldName: string): void;
+  /** Whether a time with more than three digits is cut instead of rejected. */
+  readonly cutsTimes?: boolean;
 }
 
 export const DEFAULT_NAME = "ConnectDefault";

@@ -91,9 +91,8 @@ const protobufConverter = defineConverter({
     "time.digits": {
       type: "string",
       values: ["3", "6", "9"],
-      default: "6",
       documentation:
-        "The digits after the second that are read from a `Timestamp` or `TimeOfDay`. With 6, a finer time is a bad record. With 3, it is cut, with a warning.",
+        "The digits after the second that are read from a `Timestamp` or `TimeOfDay`. Only with `3` is a finer time cut instead of being a bad record. The default is 6, or Connect's 3 if `exact.schemas` is set.",
     },
     "flatten.unions": {
       type: "boolean",
@@ -114,16 +113,9 @@ const protobufConverter = defineConverter({
     const { protobufFormat } = await import("../protobuf/protobuf-format.js");
     const isExact = config["exact.schemas"] ?? (config["optional.for.nullables"] && !config["wrapper.for.nullables"]);
     const optional = config["optional.for.nullables"] || isExact ? "optional" : "plain";
-    let hasWarned = false;
     const format = protobufFormat({
-      timeDigits: Number(config["time.digits"]) as TimeDigits,
-      onDroppedDigits(fieldName) {
-        if (hasWarned) return;
-        hasWarned = true;
-        context.log?.warn(
-          `The times of the field ${fieldName} are cut to milliseconds. To keep their digits, set ${context.part}.converter.time.digits=9.`,
-        );
-      },
+      timeDigits: Number(config["time.digits"] ?? (config["exact.schemas"] === undefined ? 6 : 3)) as TimeDigits,
+      cutsTimes: config["time.digits"] === "3",
       nullables: config["wrapper.for.nullables"] ? "wrapper" : optional,
       isExact,
       flattensUnions: config["flatten.unions"],

@@ -65,17 +65,16 @@ test("a table's incompatible schema fails, and the error names the option", asyn
   await expect(avro.serialize("t", order, orderSchema)).rejects.toThrow(/t-value.*schema\.handling\.mode=relax/);
 });
 
-test("Protobuf's fine times are kept, rejected or reported", async () => {
+test("Protobuf's fine times are kept, rejected, or cut on request", async () => {
   const schema =
     'syntax = "proto3"; import "google/protobuf/timestamp.proto"; message M { google.protobuf.Timestamp at = 1; }';
   const bytes = foreign("PROTOBUF", schema, { at: "1970-01-01T00:00:01.000000002Z" });
-  const log = { debug() {}, info() {}, warn: jest.fn() };
   const read = async (properties: Properties) =>
-    (await (await open("Protobuf", properties, { log })).deserialize("t", bytes)).value;
+    (await (await open("Protobuf", properties)).deserialize("t", bytes)).value;
   expect(await read({ "time.digits": "9" })).toEqual({ at: 1_000_000_002 });
   await expect(read({})).rejects.toThrow("set the converter's time.digits=9");
   expect(await read({ "time.digits": "3" })).toEqual({ at: 1000 });
-  expect(log.warn.mock.calls).toEqual([[expect.stringContaining("time.digits")]]);
+  await expect(read({ "exact.schemas": "false" })).rejects.toThrow("finer than milliseconds");
 });
 
 test("by default, Protobuf keeps names, defaults and nulls", async () => {

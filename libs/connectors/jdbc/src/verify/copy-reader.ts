@@ -4,6 +4,7 @@ import { connect, type ConnectionContext } from "../database/connect";
 import type { Database } from "../database/database";
 import { type Change, changeOf, generatedFields, sourceTableOf } from "../sink/changes";
 import type { SinkSettings } from "../sink/config";
+import { canonical } from "../sink/schema/column-types";
 import { SchemaRecords } from "../sink/schema/schema-records";
 import { TargetTable } from "../sink/target-table";
 import { comparerOf } from "./comparers";
@@ -31,15 +32,15 @@ export async function openCopy(
   return readerOf({ context, settings, database }, sample, fields);
 }
 
-async function extraColumnsOf(
+/** Compares the table's columns with those of the source. Only a copy has a record of the types that they should have. */
+async function schemaDifferencesOf(
   table: TargetTable,
   change: Change,
   { context, settings }: { context: ConnectionContext; settings: SinkSettings },
-): Promise<CopyReader["extraColumns"]> {
+): Promise<Pick<CopyReader, "extraColumns" | "otherTypes">> {
   const written = new Set([...change.keys, ...change.others].map(({ name }) => table.columnOf(name)?.name));
   const extra = table.allColumns.map(({ name }) => name).filter((name) => !written.has(name));
-  if (extra.length === 0) return undefined;
-  const source = settings["source.connector"] ? sourceTableOf(change) : undefined;
+  const source = settings["source.connector"] && table.exists ? sourceTableOf(change) : undefined;
   const records = new SchemaRecords(table.database, context.connectorName);
   // An account that may not create the table of these records has none.
   const known = await (source === undefined ? undefined : records.read(source))?.catch((error: unknown) => {
@@ -47,7 +48,15 @@ async function extraColumnsOf(
     return undefined;
   });
   const dropped = table.droppedColumns(change, known).map(({ name }) => name);
-  return { dropped, others: extra.filter((name) => !dropped.includes(name)) };
+  const otherTypes = (known?.columns ?? []).flatMap(({ name, type }) => {
+    const column = table.columnOf(name);
+    const [found, expected] = [canonical(column?.definition ?? type), canonical(type)];
+    return found === expected || !written.has(column?.name) ? [] : { column: column!.name, found, expected };
+  });
+  return {
+    extraColumns: extra.length > 0 ? { dropped, others: extra.filter((name) => !dropped.includes(name)) } : undefined,
+    otherTypes: otherTypes.length > 0 ? otherTypes : undefined,
+  };
 }
 
 async function readerOf(
@@ -101,7 +110,7 @@ async function readerOf(
     checksums: summed?.checksums,
     sibling: (...other) => readerOf(target, ...other),
     columns: compared.map(({ name }) => name),
-    extraColumns: await extraColumnsOf(table, first, target),
+    ...(await schemaDifferencesOf(table, first, target)),
     async *rows({ withLocators = false, range } = {}) {
       if (!table.exists) return;
       const list = readColumns.map(({ column, comparer }) =>

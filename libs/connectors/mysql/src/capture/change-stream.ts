@@ -298,7 +298,7 @@ export class ChangeStream {
 
   private appendChanges(
     event: BinlogEvent,
-    { table, cascades, reportCascades }: MappedTable,
+    { table, cascades, suspectCascades }: MappedTable,
     changes: readonly RowChange[],
   ): void {
     const { selection, context } = this.options;
@@ -311,7 +311,7 @@ export class ChangeStream {
         const start = this.out.length;
         appendChange(row < written ? [] : this.out, table, change, source);
         cascades?.announce(this.out, start, change, { areChecked: checksForeignKeys(event) });
-        if (reportCascades && checksForeignKeys(event)) reportCascades(change);
+        if (suspectCascades && checksForeignKeys(event)) suspectCascades(change);
       } catch (error) {
         if (row >= written) table.reject(context, error, { source, row: change.after ?? change.before });
       }

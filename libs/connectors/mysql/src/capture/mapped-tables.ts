@@ -15,12 +15,12 @@ import type { ServerSettings } from "../server/server-settings";
 import type { CapturedTable } from "./captured-table";
 import { Cascades } from "./cascades";
 import type { Selection } from "./selection";
-import { cascadeReporter, cascadeSuspector } from "./unlogged-cascades";
+import { cascadeSuspector, type SuspectCascades } from "./unlogged-cascades";
 
 export interface MappedTable {
   readonly table: CapturedTable;
   readonly cascades: Cascades | undefined;
-  readonly reportCascades: ReturnType<typeof cascadeReporter>;
+  readonly suspectCascades: SuspectCascades | undefined;
   readRow(this: void, reader: ByteReader): RawRow;
 }
 
@@ -50,7 +50,7 @@ export class MappedTables {
       catalog: TableCatalog;
       settings: Pick<ServerSettings, "flavor" | "logsCascades">;
       history: SchemaHistory;
-      context: Pick<ReadContext, "config" | "properties" | "log">;
+      context: Pick<ReadContext, "config" | "log">;
     },
   ) {}
 
@@ -91,30 +91,14 @@ export class MappedTables {
     );
   }
 
-  /**
-   * Returns the function that handles the unlogged cascades of the table's changes. The child tables are repaired, or else
-   * reported. With `provide.cascade.metadata=false`, the user has chosen to do without.
-   */
-  private async cascadeReporterOf(definition: TableDefinition): Promise<MappedTable["reportCascades"]> {
-    const { catalog, selection, context, settings } = this.options;
+  private async suspectorOf(definition: TableDefinition): Promise<SuspectCascades | undefined> {
+    const { catalog, selection, settings } = this.options;
     const { namespace } = definition;
-    const { states } = selection.capture;
     if (settings.logsCascades) return undefined;
-    const isChosen = context.properties["provide.cascade.metadata"] !== undefined;
-    const isDeclined = isChosen && !context.config["provide.cascade.metadata"] && !context.config.capture;
-    if (states.repairs && !isDeclined) {
-      if (!this.dependents.has(namespace)) this.dependents.set(namespace, await catalog.dependents(namespace));
-      if (!this.foreignKeys.has(namespace)) this.foreignKeys.set(namespace, await catalog.foreignKeys(namespace));
-      const keys = { dependents: this.dependents.get(namespace)!, foreignKeys: this.foreignKeys.get(namespace)! };
-      return cascadeSuspector(selection, definition, keys);
-    }
-    if (isChosen) return undefined;
-    if (!this.dependents.has(namespace))
-      this.dependents.set(
-        namespace,
-        (await catalog.dependents(namespace)).filter((each) => selection.hasTable(each)),
-      );
-    return cascadeReporter(context, definition, this.dependents.get(namespace)!);
+    if (!this.dependents.has(namespace)) this.dependents.set(namespace, await catalog.dependents(namespace));
+    if (!this.foreignKeys.has(namespace)) this.foreignKeys.set(namespace, await catalog.foreignKeys(namespace));
+    const keys = { dependents: this.dependents.get(namespace)!, foreignKeys: this.foreignKeys.get(namespace)! };
+    return cascadeSuspector(selection, definition, keys);
   }
 
   private reportVersioned(id: TableId): void {
@@ -157,7 +141,7 @@ export class MappedTables {
       mapped = {
         table,
         cascades: await this.cascadesOf(definition),
-        reportCascades: await this.cascadeReporterOf(definition),
+        suspectCascades: await this.suspectorOf(definition),
         readRow: rowReader(map.columns, needed),
       };
     }

@@ -20,7 +20,7 @@ function start() {
     if (statement.kind === "tables") noteMigration(context, selection, statement.changes[0]!, `binlog:${pos}`);
     else noteStatement(selection, { sql, position: `binlog:${pos}` });
     const suspicion = states.suspicionOf("shop.t");
-    if (suspicion) states.report("shop.t", { stale: 0, surplus: 0 });
+    if (suspicion) states.repairs.judge("shop.t", { isEqual: true, hasNewKey: false });
     return suspicion?.cause;
   };
 }

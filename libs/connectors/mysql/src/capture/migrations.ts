@@ -94,7 +94,7 @@ export function noteStatement(
   const named = capture.states.listed.filter(({ name }) => words.has(name.toLowerCase()));
   for (const table of named) {
     const cause = `At ${position}, the binlog has a change of ${qualifiedName(table)} as a statement, because a session lacks binlog_format=ROW`;
-    capture.states.suspect(table, { cause, reach: "removed" });
+    capture.states.suspect(table, { cause, reach: "removed", isGap: true });
   }
 }
 

@@ -1,10 +1,4 @@
-import {
-  ChangeCapture,
-  includedNames,
-  qualifiedName,
-  type StatesContext,
-  type TableId,
-} from "@moldau/connectors-change-capture";
+import { ChangeCapture, includedNames, type StatesContext, type TableId } from "@moldau/connectors-change-capture";
 import type { TableDefinition } from "../columns/definition";
 import type { Modes, Origin } from "../columns/representations";
 import type { ConnectorContext, Flavor } from "../config";
@@ -41,28 +35,23 @@ export function createSelection(
   });
   const includesDatabase = includedNames(config, "database");
   const { sourcePartition } = capture;
-  const warned = new Set<string>();
-  const warnOnce = (message: string): void => {
-    if (!warned.has(message)) log?.warn(message);
-    warned.add(message);
-  };
-  const modesOf = (table: TableId): Modes => ({
+  let hasWarned = false;
+  const modes: Modes = {
     ...config,
-    onYearAdjusted: () =>
-      warnOnce(
+    onYearAdjusted() {
+      if (hasWarned) return;
+      hasWarned = true;
+      log?.warn(
         "Dates before the year 100 are captured as dates between 1970 and 2069. To keep them, set enable.time.adjuster=false.",
-      ),
-    onZeroDateReplaced: (column) =>
-      warnOnce(
-        `${qualifiedName(table)}.${column} has zero or partial dates, which events replace, because zero.date.handling.mode is substitute.`,
-      ),
-  });
+      );
+    },
+  };
   return {
     capture,
     source,
     schemaChanges: config["include.schema.changes"] ? new SchemaChanges(source, { topic, sourcePartition }) : undefined,
     hasDatabase: (name) => !isSystemDatabase(name) && includesDatabase(name),
     hasTable: (id) => !isSystemDatabase(id.namespace) && capture.captures(id),
-    table: (definition, origin) => new CapturedTable(definition, { capture, modes: modesOf(definition), origin }),
+    table: (definition, origin) => new CapturedTable(definition, { capture, modes, origin }),
   };
 }

@@ -1,57 +1,30 @@
 /**
  * MySQL logs no rows for the actions of foreign keys, so the topics of child tables miss them. A connector marks the child tables as
- * suspect, so that their topics are repaired (`cascadeSuspector`). If its keys rule out repairs, it reports an incident
- * instead (`cascadeReporter`). A *dependent* is a table with a foreign key, and
- * a *link* is such a key with its columns.
+ * suspect, so that their topics are repaired. A *dependent* is a table with a foreign key, and a *link* is such a key with its
+ * columns.
  */
 import { isDeepStrictEqual } from "node:util";
-import { reportIncident, type Struct, type Value } from "@moldau/connect";
+import type { Struct, Value } from "@moldau/connect";
 import {
   cascadeSuspicion,
   deletionCauses,
   descendantsOf,
   type Link,
   qualifiedName,
-  tableTopic,
 } from "@moldau/connectors-change-capture";
 import type { ForeignKey } from "@moldau/connectors-kit";
-import { incident } from "@moldau/problems";
 import { kindOf, type RawRow, type TableDefinition } from "../columns/definition";
-import type { ReadContext } from "../config";
 import type { Dependent } from "../server/catalog";
 import type { Selection } from "./selection";
 
-/**
- * Returns a function that reports, once for each child table, that a delete or a new primary key in `parent` has reached it.
- * The result is undefined if there is no such table.
- */
-export function cascadeReporter(
-  { log, config }: Pick<ReadContext, "log" | "config">,
-  parent: TableDefinition,
-  dependents: readonly Dependent[],
-): ((change: Record<"before" | "after", RawRow | null>) => void) | undefined {
-  const unreported = new Set(
-    dependents.filter((each) => each.parent === parent.name && each.parentNamespace === parent.namespace),
-  );
-  if (unreported.size === 0) return undefined;
-  const key = parent.columns.flatMap(({ name }, index) => (parent.primaryKey.includes(name) ? index : []));
-  return ({ before, after }) => {
-    if (!before || (after && key.every((index) => isDeepStrictEqual(before[index], after[index])))) return;
-    for (const child of unreported) {
-      if (!/CASCADE|SET/.test(after ? child.onUpdate : child.onDelete)) continue;
-      unreported.delete(child);
-      const tables = { subject: qualifiedName(child), parent: qualifiedName(parent) };
-      reportIncident(log, incident("unlogged-cascades", { topics: [tableTopic(config, child)], ...tables }));
-    }
-  };
-}
+export type SuspectCascades = (change: Record<"before" | "after", RawRow | null>) => void;
 
 /** Lets the connector check the tables that a change of `parent` may have reached, at any depth. */
 export function cascadeSuspector(
   selection: Pick<Selection, "capture" | "hasTable">,
   parent: TableDefinition,
   { dependents, foreignKeys }: { dependents: readonly Dependent[]; foreignKeys: readonly ForeignKey[] },
-): ReturnType<typeof cascadeReporter> {
+): SuspectCascades | undefined {
   const name = qualifiedName(parent);
   const edges = dependents
     .filter(({ onUpdate, onDelete }) => /CASCADE|SET/.test(onUpdate + onDelete))

@@ -33,7 +33,6 @@ export type Modes = Pick<
   | "zero.date.handling.mode"
 > & {
   onYearAdjusted?(): void;
-  onZeroDateReplaced?(column: string): void;
 };
 
 /** Debezium writes the fraction of a TIMESTAMP with all its digits, except in snapshots. */
@@ -137,7 +136,6 @@ export function representationOf(column: ColumnDefinition, modes: Modes, origin:
       const problem = isPartial ? "The month or the day is zero" : "It is a zero date, and the column is NOT NULL";
       throw new DataError(`${problem}. Correct the row, or set zero.date.handling.mode to substitute.`);
     }
-    modes.onZeroDateReplaced?.(column.name);
     return column.nullable ? null : (defaultValue ?? epoch);
   };
   return {

@@ -5,8 +5,8 @@
  * A read view does not survive a restart. To continue, the task opens a new one, brings the rows that it has already read to
  * the new view's position with the binlog (`catchUp`), and then reads the remaining rows from that view.
  *
- * A connector with `tableTopics`, which repairs its own topics, never makes a migration wait. It ends its view
- * instead, and continues in the same way. It leaves a table that stays locked to an incremental snapshot, and with
+ * A task that goes on to read the binlog never makes a migration wait. It ends its view instead,
+ * and continues in the same way. It leaves a table that stays locked to an incremental snapshot, and with
  * `snapshot.initial.incremental` all tables that allow one.
  */
 import { ConfigError, type SourceItem } from "@moldau/connect";
@@ -65,9 +65,10 @@ async function* readInOneView(
       context,
       settings,
       listTables,
-      needsLock: () => needsLock(task, { repairs: context.tableTopics !== undefined }),
+      needsLock: () => needsLock(task),
     });
-    locks = context.tableTopics && (await openTableLocks(task, connection));
+    const streams = !context.isDryRun && context.config["snapshot.mode"] !== "initial_only";
+    if (streams) locks = await openTableLocks(task, connection);
     const history = await openHistory(task, interrupted ?? view.position);
     const viewOffset = context.isDryRun ? view.position : await withFileId(task, view.position);
     const progress = interrupted?.snapshot ?? NOTHING_READ;
@@ -86,7 +87,7 @@ async function* readInOneView(
         selection.capture.snapshots(id) &&
         !(interrupted && task.snapshots.hasInitialRequest(id)),
     );
-    const isIncremental = choosesIncremental(task);
+    const isIncremental = streams && context.config["snapshot.initial.incremental"];
     const remaining =
       isIncremental || hasTimedOut
         ? await postponeTables(task, unread, { progress, isOnlyLocked: !isIncremental })
@@ -135,22 +136,6 @@ async function isMigrated({ catalog }: Task, id: TableId, error: unknown): Promi
   return isRejection(error) && (await catalog.table(id)) === undefined;
 }
 
-/**
- * Whether the first snapshot is incremental. That is not the default, because consumers may wait for the event that is marked
- * as the snapshot's last.
- */
-function choosesIncremental({ context }: Task): boolean {
-  const isWanted = context.config["snapshot.initial.incremental"];
-  if (!context.tableTopics) {
-    if (isWanted && !context.isDryRun)
-      context.log.warn(
-        "snapshot.initial.incremental has no effect, because this connector does not repair its topics.",
-      );
-    return false;
-  }
-  return isWanted;
-}
-
 /** Requests an incremental snapshot of each table that allows one, and returns the others. */
 async function postponeTables(
   { catalog, selection, snapshots }: Task,
@@ -162,7 +147,8 @@ async function postponeTables(
     const definition = await catalog.table(id);
     if (definition === undefined || selection.table(definition, "snapshot").events.isSkipped) continue;
     const after = compareTables(id, progress.table) === 0 ? progress.key : undefined;
-    if (KeyOrder.of(definition) && (!isOnlyLocked || (await catalog.isLocked(id))))
+    const allowsChunks = KeyOrder.of(definition) && !selection.capture.snapshotOverride(id);
+    if (allowsChunks && (!isOnlyLocked || (await catalog.isLocked(id))))
       snapshots.request(id, { kind: "initial", after });
     else others.push(id);
   }

@@ -32,17 +32,14 @@ const DENIED = [Errno.specificAccessDenied, Errno.accessDenied, Errno.databaseAc
  * Whether MySQL's snapshot blocks writes at its start. Without the lock, a change at that moment can appear twice, which does no
  * harm in a table with a key.
  */
-export async function needsLock(
-  {
-    context: { config, properties },
-    catalog,
-    selection,
-  }: Pick<Task, "catalog" | "selection"> & { context: ConnectorContext },
-  { repairs }: { repairs: boolean },
-): Promise<boolean> {
+export async function needsLock({
+  context: { config, properties },
+  catalog,
+  selection,
+}: Pick<Task, "catalog" | "selection"> & { context: ConnectorContext }): Promise<boolean> {
   const mode = config["snapshot.locking.mode"];
   if (config.capture || mode === "none") return false;
-  if (mode !== undefined || !repairs || properties["exactly.once.support"]?.trim() === "required") return true;
+  if (mode !== undefined || properties["exactly.once.support"]?.trim() === "required") return true;
   for (const id of (await catalog.tables()).filter((each) => selection.hasTable(each))) {
     const definition = await catalog.table(id);
     if (definition?.primaryKey.length === 0 && !config["skip.tables.without.key"]) return true;

@@ -20,7 +20,7 @@ const PAUSE_PER_POLL = 50;
 const NOT_REMOVABLE = ["42501", "42P01", "42704"];
 
 /**
- * Polls the catalog for tables that have lost or regained their replica identity. When the stream has advanced, `hasChanged`
+ * Polls the catalog for new tables, and for tables that have lost or regained their replica identity. When the stream has advanced, `hasChanged`
  * starts a timer, and its first call after that timer runs the query.
  */
 export class IdentityWatch {
@@ -28,8 +28,8 @@ export class IdentityWatch {
   private pauseMs = PAUSE_MS_MIN;
   private timer: NodeJS.Timeout | undefined;
   private isDue = false;
-  /** The OIDs of the tables whose updates the server would reject, as of the last poll. Undefined if there are none. */
-  private rejecting: string | undefined;
+  /** The OID of the newest table, and those of the tables whose updates the server would reject, as of the last poll. */
+  private oids: string | undefined;
 
   /** `wake` makes the stream's wait return, even if the server is idle. */
   constructor(
@@ -37,9 +37,9 @@ export class IdentityWatch {
     private readonly ports: { open(): Promise<Connection>; wake(): void },
   ) {}
 
-  /** Whether a table has lost or regained its identity. `lsn` is the position of the stream. */
+  /** Whether a table is new, or has lost or regained its identity. `lsn` is the position of the stream. */
   async hasChanged(lsn: Lsn): Promise<boolean> {
-    const before = this.rejecting;
+    const before = this.oids;
     if (this.isDue) await this.poll();
     if (lsn > this.lsn && this.timer === undefined) {
       this.lsn = lsn;
@@ -48,7 +48,7 @@ export class IdentityWatch {
         this.ports.wake();
       }, timerMs(this.pauseMs));
     }
-    return this.rejecting !== before;
+    return this.oids !== before;
   }
 
   close(): void {
@@ -58,13 +58,13 @@ export class IdentityWatch {
   private async poll(): Promise<void> {
     const connection = await this.ports.open();
     const startedMs = performance.now();
-    const [row] = await connection.query<{ oids: string | null }>(
-      `SELECT string_agg(c.oid::text, ',' ORDER BY c.oid) AS oids FROM pg_class c
-       WHERE relkind = 'r' AND relpersistence = 'p' AND c.oid >= ${FIRST_USER_OID} AND ${REJECTION_CAUSE} IS NOT NULL`,
+    const [row] = await connection.query<{ oids: string }>(
+      `SELECT concat(max(c.oid), ':', string_agg(c.oid::text, ',' ORDER BY c.oid) FILTER (WHERE ${REJECTION_CAUSE} IS NOT NULL)) AS oids
+       FROM pg_class c WHERE relkind = 'r' AND relpersistence = 'p' AND c.oid >= ${FIRST_USER_OID}`,
       [this.scope.config["publication.name"]],
     );
     this.pauseMs = Math.max(PAUSE_MS_MIN, PAUSE_PER_POLL * (performance.now() - startedMs));
-    [this.rejecting, this.timer, this.isDue] = [row!.oids ?? undefined, undefined, false];
+    [this.oids, this.timer, this.isDue] = [row!.oids, undefined, false];
   }
 }
 

@@ -14,7 +14,7 @@ import {
 import { incident, incidentKeyOf } from "@moldau/problems";
 import type { Connection } from "../connection/connection";
 import { missingPublication } from "../connection/remedies";
-import { reviewStorage } from "../events/storage-review";
+import { isNewTable, reviewStorage } from "../events/storage-review";
 import type { TableScope, TaskScope } from "../events/task-scope";
 import { alignPublication, type Alignment, type Occasion } from "./align-publication";
 import { reportWithdrawn, withdrawRejecting } from "./lost-keys";
@@ -25,6 +25,9 @@ import { type ListedTable, rememberAncestors } from "./tables";
 const OPERATIONS: Readonly<Record<string, string>> = { c: "insert", u: "update", d: "delete", t: "truncate" };
 const LOCK_PAUSE_MS = 200;
 
+/** With `isNew`, the table was created after the previous review, so all its rows are changes. */
+type AddedTable = TableId & { readonly isNew: boolean };
+
 /**
  * Reviews the publication, and returns the tables that it has added to an existing one. At a start, it must precede the
  * creation of the slot, because the server decodes changes with the catalog of their time.
@@ -33,7 +36,7 @@ export async function reviewPublication(
   scope: TaskScope,
   connection: Connection,
   occasion: Occasion,
-): Promise<TableId[]> {
+): Promise<AddedTable[]> {
   let alignment = await alignPublication(scope, connection, occasion);
   // Only a capture is sure to read a table that joins after the snapshot, because all its tables have keys.
   while (occasion === "first-start" && !scope.config.capture && alignment.waitingOids.size > 0) {
@@ -49,11 +52,11 @@ export async function reviewPublication(
 
 /**
  * Requests a snapshot of each table that has just joined the publication, because the server has not sent its earlier changes.
- * It only warns if the configuration allows no snapshot.
+ * It only warns of an older table that the configuration leaves out of snapshots.
  */
 export function readAddedTables(
   { config, capture, context }: TableScope,
-  tables: readonly TableId[],
+  tables: readonly AddedTable[],
   snapshots: Pick<IncrementalSnapshots<unknown>, "request">,
 ): void {
   for (const table of tables) {
@@ -61,7 +64,7 @@ export function readAddedTables(
       config["snapshot.mode"] !== "never" && config["snapshot.mode"] !== "no_data" && capture.snapshots(table);
     const name = qualifiedName(table);
     const addition = `${name} was added to the publication, and its earlier changes have no events.`;
-    if (isRead) {
+    if (isRead || table.isNew) {
       context.log.info(addition);
       snapshots.request(table);
     } else context.log.warn(`${addition} To read its rows, run: ${snapshotCommand(context, name)}`);
@@ -77,7 +80,7 @@ async function reportAlignment(
   connection: Connection,
   { all, existing, waitingOids }: Alignment,
   occasion: Occasion,
-): Promise<TableId[]> {
+): Promise<AddedTable[]> {
   const isStart = occasion !== "review";
   await withdrawRejecting(scope, connection, { publication: existing, all });
   const publication = await findPublication(connection, scope.config);
@@ -104,12 +107,13 @@ async function reportAlignment(
   );
   const streamed = captured.filter(({ oid }) => published.has(oid));
   const settled = new Set(occasion === "first-start" ? streamed : added);
+  const result = added.map((table) => ({ ...table, isNew: isNewTable(scope, table) }));
   const review = () =>
     reviewStorage(scope, connection, { all, streamed, settled, publishesAllTables: publication.hasAllTables });
   // The first review is the baseline for all others, so it waits for locks. A later review is skipped, and the next one catches
   // up.
   await (occasion === "first-start" ? review() : connection.unlessLocked(review));
-  return added;
+  return result;
 }
 
 /** A table whose changes the server does not send is not in sync, even if the snapshot has read it. */
@@ -135,7 +139,7 @@ function noteUnstreamed(
         isLogged && !table.isOwned ? " It has another owner. A superuser can add it with ALTER PUBLICATION." : "";
       if (!published.has(table.oid)) reasons.set(name, `${cause}, so its changes have no events.${remedy}`);
       // The stream shows a new key only with the table's next change. A capture compares each table that returns.
-      else if (capture.states.repairs && table.hasPlainKey && !rejection) capture.states.noteNotSkipped(table);
+      else if (table.hasPlainKey && !rejection) capture.states.noteNotSkipped(table);
     } else if (rejection === undefined || (rejection.cause === "no-key" && !hasReplicaIdentity))
       capture.states.noteSkipped(table);
     else {

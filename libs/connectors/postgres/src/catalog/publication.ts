@@ -36,10 +36,7 @@ export function publicationMode(
 ): NonNullable<PostgresConfig["publication.autocreate.mode"]> {
   const mode = config["publication.autocreate.mode"];
   if (mode !== undefined) return mode;
-  if (existing) return existing.wasCreatedByConnector && !existing.hasAllTables ? "filtered" : "all_tables";
-  const lists = ["table.include.list", "table.exclude.list", "schema.include.list", "schema.exclude.list"] as const;
-  // FOR ALL TABLES also has the first changes of a new table.
-  return lists.some((key) => config[key]?.length) ? "filtered" : "all_tables";
+  return existing && (!existing.wasCreatedByConnector || existing.hasAllTables) ? "all_tables" : "filtered";
 }
 
 export async function findPublication(
@@ -115,12 +112,14 @@ export function capturedTables(
 }
 
 /**
- * Whether `skip.tables.without.key` leaves the table out. Publishing a table without a usable replica identity would make the
- * application's updates fail.
+ * Whether the table is left out, because publishing it without a usable replica identity would make the application's updates
+ * fail. By default, only a table that the user has named is published regardless.
  */
 export function isSkipped(config: PostgresConfig, publication: Publication | undefined, table: ListedTable): boolean {
-  if (!config["skip.tables.without.key"]) return false;
-  if (!table.hasReplicaIdentity) return true;
+  const skips = config["skip.tables.without.key"];
+  if (skips && !table.hasReplicaIdentity) return true;
+  const isNamed = config["publication.autocreate.mode"] !== undefined || Boolean(config["table.include.list"]?.length);
+  if (!skips && isNamed) return false;
   // Once such a table is published, its inserts have events, and leaving out its older rows would spare nothing.
   const choosesTables =
     publicationMode(config, publication) === "filtered" && config["snapshot.mode"] !== "initial_only";
@@ -261,7 +260,8 @@ export function expectedPublication(
 }
 
 export function publicationDenied(statement: string, cause?: unknown): ConfigError {
-  const remedy = "Run it as a superuser, or set publication.autocreate.mode to filtered for tables that the role owns.";
+  const remedy =
+    "Run it as a superuser, or capture only tables that the role owns, with publication.autocreate.mode=filtered.";
   const shown = statement.length > 300 ? `${statement.slice(0, 300)}…` : statement;
   return new ConfigError(`The role lacks the permission for ${shown}. ${remedy}`, {
     key: "publication.autocreate.mode",

@@ -194,9 +194,10 @@ export class CapturedTable {
 
   private createEvents(): TableEvents {
     const { namespace, name, ancestors, key, current } = this.table;
+    const { config } = this.scope;
     const columns = this.columns.map(({ name, schema, typeName, placeholder, type }) => {
       const { kind, length, scale, asKey } = type;
-      const baseType = this.scope.config.capture && DISGUISED_TYPES.has(kind) ? kind : undefined;
+      const baseType = config.capture && config["provide.base.types"] && DISGUISED_TYPES.has(kind) ? kind : undefined;
       const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
       const isComputed = current.unsent.some((each) => each.name === name);
       return { name, schema, typeName, placeholder, length, scale, isComputed, baseType, asKey: key };

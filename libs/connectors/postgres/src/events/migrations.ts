@@ -70,7 +70,7 @@ export function noteVersion(
     capture.states.noteRedefined(table);
   for (const column of known && !isReadAgain ? captured.columns : [])
     if (column.schema.defaultValue !== undefined && !known!.columns.some(([each]) => each === column.name))
-      capture.states.repairs?.noteNewDefault(table, column.name);
+      capture.states.repairs.noteNewDefault(table, column.name);
   const suspicion = isReplaced ? replacement(name) : known && changeOfIdentity({ known, now });
   // Reading the rows again does not remove those with the old key.
   if (suspicion && (!isReadAgain || known?.name === name)) capture.states.suspect(table, suspicion);

@@ -119,6 +119,11 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
   if (unreviewed.length > 0) state.set(UNREVIEWED, null);
 }
 
+/** Whether the table was created after the previous review. */
+export function isNewTable({ context: { state } }: TableScope, { oid }: Identified): boolean {
+  return oid > ((state && read<number>(state, NEWEST_OID)) ?? Infinity);
+}
+
 /** Call it for the first change of a table, and of each partition that is published through it. */
 export function noteChanged({ context: { state } }: TableScope, table: Identified, partition?: Identified): void {
   if (state === undefined) return;
@@ -133,15 +138,18 @@ export function noteChanged({ context: { state } }: TableScope, table: Identifie
 }
 
 /** Call it for a change that the filters leave out, if its table has had no events. A rename can bring it into the filters. */
-export function noteSkipped({ context, capture }: TableScope, table: Identified): void {
-  const { state } = context;
+export function noteSkipped(scope: TableScope, table: Identified): void {
+  const {
+    capture,
+    context: { state },
+  } = scope;
   if (state === undefined) return;
   const known = read<KnownStorage>(state, `storage:${table.oid}`);
   if (known) {
     // The review is ahead of the stream.
     const cause = `${known.name} had changes under the name ${qualifiedName(table)}, which the filters leave out`;
     capture.states.suspect(known.name, { cause, reach: "added" });
-  } else if (table.oid > (read<number>(state, NEWEST_OID) ?? Infinity)) {
+  } else if (isNewTable(scope, table)) {
     state.set(SKIPPED, JSON.stringify([...new Set(read<number[]>(state, SKIPPED)).add(table.oid)]));
   }
 }
@@ -198,7 +206,8 @@ export function suspicionsOf(comparison: Comparison): Suspicion[] {
     ["changed", (known && causeOfEdit(name, now, known)) ?? rewrite],
     ["removed", causeOfRemoval(comparison)],
   ] as const;
-  const suspicions = causes.flatMap(([reach, cause]): Suspicion | [] => (cause ? { cause, reach } : []));
+  const gap = hasOtherMemberships(comparison) && { isGap: true };
+  const suspicions = causes.flatMap(([reach, cause]): Suspicion | [] => (cause ? { cause, reach, ...gap } : []));
   if (rewrite || !mayHaveBeenUnlogged(comparison)) return suspicions;
   const cause = `${name} was rewritten. That is harmless after VACUUM FULL, CLUSTER or TRUNCATE, but after SET UNLOGGED its changes were not logged`;
   return [...suspicions, { cause, reach: "added", isUnlikely: true }];
@@ -221,12 +230,16 @@ function causeOfRemoval(comparison: Comparison): string | undefined {
   if (removed) return `The partition ${known?.parts[removed]?.[0] ?? changedParts[removed]} has left ${name}`;
   const returned = reattachedPart(comparison);
   if (returned) return `The partition ${now.parts[returned]![0]} was detached and attached again`;
-  if (known && !known.memberships.some((each) => now.memberships.includes(each)))
+  if (hasOtherMemberships(comparison))
     return `The publication was altered or recreated, so it may have left out changes of ${name}`;
   // The server does not publish the truncation of a partition through its root.
   const oid = rewrittenPart(comparison);
   if (oid === undefined || Number(oid) === now.oid || causeOfRewrite(comparison)) return undefined;
   return `The partition ${now.parts[oid]![0]} was rewritten or truncated`;
+}
+
+function hasOtherMemberships({ now, known }: Comparison): boolean {
+  return known !== undefined && !known.memberships.some((each) => now.memberships.includes(each));
 }
 
 function hasOtherKey({ now, known }: Pick<Comparison, "now" | "known">): boolean {

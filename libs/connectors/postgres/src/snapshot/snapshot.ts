@@ -121,9 +121,10 @@ export class Snapshot {
         !joinsLater(table),
     );
     for (const table of remaining) this.unread.set(table.oid, { table });
-    // Only a table with a key can be read incrementally.
-    const givesWay =
-      scope.capture.states.repairs && (scope.config.capture || remaining.every(({ hasPlainKey }) => hasPlainKey));
+    // An incremental snapshot needs the stream and a key, and runs no statement of the user's.
+    const streams = !scope.context.isDryRun && scope.config["snapshot.mode"] !== "initial_only";
+    const allowsChunks = (table: ListedTable) => table.hasPlainKey && !scope.capture.snapshotOverride(table);
+    const givesWay = streams && (scope.config.capture || remaining.every(allowsChunks));
     if (givesWay) this.watch = await BlockingWatch.start(scope, connection);
     try {
       await (givesWay ? this.lockOrPostpone(remaining) : this.lock(remaining.filter(({ isReadable }) => isReadable)));

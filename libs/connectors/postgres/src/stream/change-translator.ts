@@ -160,12 +160,13 @@ export class ChangeTranslator {
   /**
    * After a primary key changes, deletes lack the new key columns until REPLICA IDENTITY includes them. This marks the
    * table for a comparison with its topic, which finds the deleted row.
-   * @throws DataError if the connector does not repair its topics
+   * @throws DataError if the user has chosen the key, which need not identify the row
    */
   private noteUnknownDelete({ table }: CapturedTable, column: string): void {
     const { states } = this.scope.capture;
     const cause = `A delete in ${qualifiedName(table)} lacks the key column ${column}, which is not in the table's replica identity`;
-    if (states.repairs) return states.suspect(table, { cause, reach: "removed", isFrequent: true });
+    if (!this.scope.config["message.key.columns"])
+      return states.suspect(table, { cause, reach: "removed", isFrequent: true });
     throw new DataError(
       `${cause}. Name the identity's columns in message.key.columns, or set REPLICA IDENTITY FULL for later deletes.`,
     );

@@ -17,17 +17,12 @@ import { currentColumns } from "./relation-table";
 /** The most rows that are read at once. The limit is low because a row can have megabytes. */
 export const LOOKUPS_MAX = 32;
 
-export function needsLookup(scope: TableScope, table: CapturedTable, change: RowChange): boolean {
-  return vacatesDeferrableKey(table, change) || lacksValues(scope, table, change);
+export function needsLookup(table: CapturedTable, change: RowChange): boolean {
+  return vacatesDeferrableKey(table, change) || lacksValues(table, change);
 }
 
-function lacksValues({ config }: TableScope, table: CapturedTable, { after }: RowChange): boolean {
-  return (
-    after !== undefined &&
-    after.includes(undefined) &&
-    config["unavailable.value.handling.mode"] === "reselect" &&
-    table.unavailableFields(after).length > 0
-  );
+function lacksValues(table: CapturedTable, { after }: RowChange): boolean {
+  return after !== undefined && after.includes(undefined) && table.unavailableFields(after).length > 0;
 }
 
 /**
@@ -78,7 +73,7 @@ export async function reselect(
   };
   const selects = changes.flatMap((change) => [
     ...(vacatesDeferrableKey(table, change) ? [selectOf(change.before!, true)] : []),
-    ...(lacksValues(scope, table, change) ? [selectOf(change.after!, false)] : []),
+    ...(lacksValues(table, change) ? [selectOf(change.after!, false)] : []),
   ]);
   let results: Tuple[][];
   try {
@@ -95,7 +90,7 @@ export async function reselect(
     const successor = vacatesDeferrableKey(table, change)
       ? nextRow()?.map((text, index) => (keyIndexes.includes(index) ? change.before![index] : text))
       : undefined;
-    if (!lacksValues(scope, table, change)) return { ...change, successor };
+    if (!lacksValues(table, change)) return { ...change, successor };
     const found = nextRow();
     if (found === undefined) return { ...change, successor, isSuperseded: true };
     const after = change.after!.map((text, index) => (text === undefined ? found[index] : text));
@@ -106,5 +101,5 @@ export async function reselect(
 /** Repairs the rows whose last events have remained incomplete. */
 export function noteUnread({ capture: { states } }: TableScope, table: TableId): void {
   const cause = `Changed rows of ${qualifiedName(table)} could not be read again`;
-  if (states.repairs) states.suspect(table, { cause, reach: "changed" });
+  states.suspect(table, { cause, reach: "changed" });
 }

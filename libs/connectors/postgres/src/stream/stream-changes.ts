@@ -57,8 +57,10 @@ export async function* streamChanges(scope: StreamScope, options: StreamOptions)
   // An idle server responds to each status update.
   const nextReportMs = config["status.update.interval.ms"] + RESPONSE_MS;
 
+  // The changes of a new table have no events until it has joined a filtered publication.
   const identities =
-    config.capture && new IdentityWatch(scope, { open: () => side.open(), wake: () => stream.requestKeepalive() });
+    (config.capture || (config["publication.autocreate.mode"] ?? "filtered") === "filtered") &&
+    new IdentityWatch(scope, { open: () => side.open(), wake: () => stream.requestKeepalive() });
   try {
     for (let received = await filter(first); ;) {
       if (received.length === 0) received = await filter(await stream.next());

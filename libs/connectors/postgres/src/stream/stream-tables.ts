@@ -97,7 +97,7 @@ export class StreamTables {
           waiting[count - 1] = change;
           addTo(pending.widened, generated, change);
           if (change.after && !generated.completes(change.after, table!.usedIndexes)) lookups++;
-        } else if (table && needsLookup(this.scope, table, message)) {
+        } else if (table && needsLookup(table, message)) {
           pending.incomplete.push(message);
           lookups++;
         }
@@ -128,7 +128,7 @@ export class StreamTables {
     for (const [generated, changes] of widened) {
       const table = this.of(generated.relation)!;
       await generated.compute(await this.side.open(), changes, table.usedIndexes);
-      for (const change of changes) if (needsLookup(this.scope, table, change)) incomplete.push(change);
+      for (const change of changes) if (needsLookup(table, change)) incomplete.push(change);
     }
   }
 
@@ -152,7 +152,7 @@ export class StreamTables {
     for (const relation of relations) {
       const ofTable = changes.filter((change) => change.relation === relation);
       const connection = await side.open();
-      const results = await this.unlessLocked(connection, relation, () =>
+      const results = await this.locked.attempt(connection, relation.oid, () =>
         reselect(scope, connection, this.of(relation)!, ofTable),
       );
       if (results) ofTable.forEach((change, index) => completed.set(change, results[index]!));
@@ -161,13 +161,8 @@ export class StreamTables {
     return completed;
   }
 
-  /** Only a capture repairs what its events lack, so any other connector waits for the table. */
-  private unlessLocked<T>(connection: Connection, { oid }: Relation, work: () => Promise<T>): Promise<T | undefined> {
-    return this.scope.capture.states.repairs ? this.locked.attempt(connection, oid, work) : work();
-  }
-
   private async generatedColumns(connection: Connection, relation: Relation, current: TableDefinition) {
-    const generations = await this.unlessLocked(connection, relation, () =>
+    const generations = await this.locked.attempt(connection, relation.oid, () =>
       describeGenerations(connection, relation.oid),
     );
     if (generations === undefined) this.provisional.add(relation);

@@ -87,7 +87,7 @@ export function diagnose(facts: DoctorFacts): Diagnosis[] {
     ...quorum(facts),
     ...openFiles(facts.processes),
     ...tenantLimits(facts),
-    ...formerDialects(facts),
+    ...keptDefaults(facts),
   ];
 }
 
@@ -213,9 +213,14 @@ function openFiles(processes: readonly ProcessFacts[]): Diagnosis[] {
     : [{ check, level: "ok", message: `${processes.length} processes are far below their limit` }];
 }
 
-function formerDialects({ stages = [] }: DoctorFacts): Diagnosis[] {
+function keptDefaults({ stages = [] }: DoctorFacts): Diagnosis[] {
   return stages.flatMap(({ kind, name, formerDefaults }) =>
-    kind === "query" && formerDefaults ? diagnosis("query-keeps-former-defaults", { name, formerDefaults }) : [],
+    formerDefaults
+      ? diagnosis(kind === "query" ? "query-keeps-former-defaults" : "connector-keeps-former-defaults", {
+          name,
+          formerDefaults,
+        })
+      : [],
   );
 }
 

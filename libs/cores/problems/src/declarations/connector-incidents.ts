@@ -42,7 +42,7 @@ export const CONNECTOR_INCIDENTS = {
     ...CAPTURE,
     text: verbatim,
     cause:
-      "A part of the database's log was skipped, or no longer existed. No snapshot repairs that, because deletions are missing too.",
+      "`offset.mismatch.strategy` has skipped a part of the database's log, or the log lacks changes of a table whose snapshot leaves out rows.",
     ...repairedBy("Find the rows that differ with moldau connect verify, correct them, and acknowledge the incident."),
   },
   "rejected-updates": {
@@ -63,15 +63,6 @@ export const CONNECTOR_INCIDENTS = {
     cause: "A captured table has lost its replica identity, so its topic and its copies no longer change.",
     ...repairedBy(
       "Give the table a primary key as its replica identity. The capture then repairs its topic, and the incident ends by itself.",
-    ),
-  },
-  "unlogged-cascades": {
-    ...MYSQL,
-    text: ({ subject, parent }: Subject & { parent: string }) =>
-      `A change of ${parent} may have triggered a foreign key's action on ${subject}. The server does not log that, so the topic may have outdated rows.`,
-    cause: "Events lack the action of a foreign key, which the server does not log.",
-    ...repairedBy(
-      "Set provide.cascade.metadata to true, or to false if the copies have the same foreign keys. Check the copies with moldau connect verify, and acknowledge the incident.",
     ),
   },
   "repeated-rows": {
@@ -307,6 +298,14 @@ export const CONNECTOR_INCIDENTS = {
       `${file} was truncated or replaced while the task was stopped or behind, and its folder has no copy. Any lines after byte ${position} of the old file are missing. The task reads the new file from the start.`,
     cause: "The file was truncated or replaced before all of its lines were read.",
     ...repairedBy("Produce those lines from an archive of the old file, if it had any, and acknowledge the incident."),
+    page: "connect/file.md",
+  },
+  "split-line": {
+    workload: "File source",
+    text: ({ file, position }: { file: string; position: number }) =>
+      `The line of ${file} that ends at byte ${position} was read before it was complete, so the topic also has its beginning as a record.`,
+    cause: "A writer that the worker cannot see has paused within a line for longer than `last.line.wait.ms`.",
+    ...repairedBy("Discard that record in its readers, raise last.line.wait.ms, and acknowledge the incident."),
     page: "connect/file.md",
   },
   "full-page": {

@@ -119,6 +119,17 @@ export const DOCTOR_PROBLEMS = {
       "Drop its result with `DELETE TOPIC` and create it again. To keep the dialect, repeat its statement with `OR REPLACE` after `SET 'moldau.sql.dialect' = 'ksql'`.",
     page: "sql/expressions.md#standard-sql-and-ksqldb",
   },
+  "connector-keeps-former-defaults": {
+    check: "connectors",
+    level: "warning",
+    text: ({ name, formerDefaults }: { name: string; formerDefaults: string }) =>
+      `connector ${name} keeps the encodings of an earlier release, which can lose detail: ${formerDefaults}`,
+    fix: () => "when its readers are ready, set these keys to the defaults in the manual",
+    cause:
+      "An earlier release or Kafka's workers created the connector, and the worker has added the keys that keep its encodings.",
+    remedy: "When its readers are ready, set these keys to the defaults in the manual.",
+    page: "how-to/upgrade.md",
+  },
   "open-files-exhausted": {
     ...FILE_LIMIT,
     level: "error",

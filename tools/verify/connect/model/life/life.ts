@@ -62,7 +62,7 @@ export class Life {
     // Without its generated column, such a table has no key. By default, each partition has a topic of its own.
     const unfit = ["generated key", ...(this.hasFewestKeys ? ["partitioned"] : [])];
     const traits = dialect.traits.filter((trait) => !unfit.includes(trait));
-    this.workload = new Workload({ ...dialect, traits, publishesAllTables: this.hasFewestKeys }, this.dice);
+    this.workload = new Workload({ ...dialect, traits, publishesAllTables: false }, this.dice);
     const postgres = {
       "publication.autocreate.mode": "filtered",
       "publish.via.partition.root": true,
@@ -81,8 +81,7 @@ export class Life {
       "database.port": stage.address.port,
       "connector.class": dialect.isPostgres ? "PostgresConnector" : "MySqlConnector",
       "topic.prefix": this.name,
-      // A publication of all tables needs a superuser.
-      ...(this.hasFewestKeys ? dialect.isPostgres && dialect.administrator : chosen),
+      ...(!this.hasFewestKeys && chosen),
     };
   }
 
