@@ -75,7 +75,7 @@ Each process serves the metrics of its roles in Prometheus format at \`GET /metr
 \`GET /metrics\` on their own ports. Moldau has no JMX. [Monitoring](../operations/monitoring.md) covers scraping, dashboards and alerts.
 
 - Names that begin with \`kafka_\` follow the conventions of Kafka's JMX exporter and of kafka_exporter. Names that begin with \`moldau_\` are specific to Moldau.
-- They mean what they mean in Kafka, with these differences: consumers' fetches have \`request="Fetch"\`, and replication is not a request; \`remotefetchbytes\` counts downloads, not responses; the ISR counters include the controller's changes; and [lag](../operations/monitoring.md#consumer-lag) is never -1.
+- They mean what they mean in Kafka, with these differences: consumers' fetches have \`request="Fetch"\`, and replication is not a request; \`remotefetchbytes\` counts downloads, not responses; the ISR counters include the controller's changes; \`kafka_broker_info\` has no \`address\`, since that depends on the gateway; and [lag](../operations/monitoring.md#consumer-lag) is never -1.
 - Some metrics appear only when their feature is in use, for example TLS, quotas or tracing.
 - The admin port also serves the standard \`process_\` and \`nodejs_\` metrics of prom-client, which are not listed here.
 

@@ -1,6 +1,6 @@
 // Dashboards made for Kafka read these names, and none of this project's panels or alerts would miss most of them.
 import { randomBytes } from "node:crypto";
-import { createAdmin, createConsumer, createProducer } from "@moldau/client";
+import { createAdmin, createConsumer, createProducer, createWorker } from "@moldau/client";
 import { createMetrics, createTestTelemetry } from "@moldau/telemetry";
 import { startCluster } from "@moldau/testkit";
 import { eventually } from "@moldau/e2e-support";
@@ -73,4 +73,38 @@ it("counts what Kafka counts under these names", async () => {
       ]),
     );
   });
+});
+
+it("counts share requests for each topic, not for each partition, and dead letters by group", async () => {
+  await using cluster = await startCluster();
+  const client = { bootstrap: [...cluster.bootstrap] };
+  await using admin = createAdmin(client);
+  await using producer = createProducer(client);
+  const queue = await admin.createQueue({ name: "jobs", partitions: 8, attempts: 1 });
+  await producer.send({ topic: "jobs", value: "v" });
+  const stopping = new AbortController();
+  const running = createWorker({ ...client, ...queue, signal: stopping.signal, onFailure: () => undefined }).run(() => {
+    throw new Error("the job fails");
+  });
+  const sumOf = (text: string, start: string) =>
+    text
+      .split("\n")
+      .filter((line) => line.startsWith(start))
+      .reduce((sum, line) => sum + Number(line.split(" ").at(-1)), 0);
+  const ofLetters = async () => {
+    const text = await cluster.metrics();
+    const names = ["recordcount", "totalproducerequests", "failedproducerequests"];
+    return names.map((name) =>
+      sumOf(text, `kafka_server_sharegroupmetrics_deadletterqueue${name}_total{group="jobs"}`),
+    );
+  };
+  await eventually(async () => expect(await ofLetters()).toEqual([1, 1, 0]));
+  stopping.abort();
+  await running;
+  const text = await cluster.metrics();
+  const atBroker = sumOf(text, "kafka_server_brokertopicmetrics_totalsharefetchrequests_total{");
+  const atGateway = sumOf(text, 'kafka_network_requestmetrics_requests_total{request="ShareFetch"');
+  expect(atBroker).toBeGreaterThan(0);
+  // A long poll reaches the broker in a few calls.
+  expect(atBroker).toBeLessThan(4 * atGateway);
 });

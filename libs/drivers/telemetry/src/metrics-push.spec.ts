@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { createServer } from "node:http";
+import { createServer as createHttp2Server } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { eventually } from "@moldau/e2e-support";
 import { createLogger } from "./logging";
@@ -79,4 +80,35 @@ it.each([
   await eventually(() => expect(counted()).toMatchObject(outcomes));
   expect(bodies.map((body) => body.includes("moldau-broker"))).toEqual(Array(requests).fill(true));
   expect(bodies.at(-1)!.includes("subjects_total")).toBe(status === 200);
+});
+
+it("pushes over gRPC", async () => {
+  const calls: [path: string, hasMetric: boolean][] = [];
+  await using server = createHttp2Server((request, response) => {
+    void request.toArray().then((chunks) => {
+      calls.push([request.url, Buffer.concat(chunks).includes("subjects_total")]);
+      response.setHeader("content-type", "application/grpc");
+      response.addTrailers({ "grpc-status": 0 });
+      // An empty message has only gRPC's prefix.
+      response.end(Buffer.alloc(5));
+    });
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const metrics = createMetrics();
+  metrics.counter("subjects_total", "Subjects").cell();
+  const push = startMetricsPush({
+    service: "moldau-broker",
+    nodeId: 1,
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    metrics,
+    log: createLogger({ service: "test", nodeId: 1, level: "silent" }),
+    variables: new OtelVariables(
+      { OTEL_EXPORTER_OTLP_PROTOCOL: "grpc", OTEL_METRIC_EXPORT_INTERVAL: "20" },
+      () => undefined,
+    ),
+  });
+  const sent = () => [...metrics.read("moldau_metric_points_pushed_total")].find(([[outcome]]) => outcome === "sent")!;
+  await eventually(() => expect(sent()[1]).toBeGreaterThan(0));
+  await push.shutdown();
+  expect(calls[0]).toEqual(["/opentelemetry.proto.collector.metrics.v1.MetricsService/Export", true]);
 });

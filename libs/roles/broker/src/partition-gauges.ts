@@ -143,7 +143,11 @@ function registerGauges(metrics: Metrics, all: () => Iterable<HostedPartition>):
       `1 where ${what}.`,
       onLeader((hosted) => (is(hosted) ? 1 : 0)),
     );
-  leaderFlag("kafka_topic_partition_under_replicated_partition", "a replica is out of the ISR", isUnderReplicated);
+  leaderFlag(
+    "kafka_topic_partition_under_replicated_partition",
+    "a replica is out of the ISR, even one that a reassignment adds",
+    ({ replica }) => replica.isr.size < replica.replicas.length,
+  );
   leaderFlag("kafka_topic_partition_leader_is_preferred", "the preferred replica is the leader", isLedByPreferred);
   leaderFlag("kafka_cluster_partition_underminisr", "the ISR is below min ISR", ({ replica }) => replica.isUnderMinIsr);
   leaderFlag("kafka_cluster_partition_atminisr", "the ISR is at min ISR", isAtMinIsr);

@@ -1,5 +1,5 @@
 import { NO_NODE, type NodeId } from "@moldau/base";
-import { hasRole, type MetadataImage } from "@moldau/metadata";
+import { hasRole, type MetadataImage, type PartitionImage } from "@moldau/metadata";
 import type { GaugeReading, Metrics } from "@moldau/telemetry";
 import { tenantsOf, topicUsageOf } from "@moldau/tenants";
 import type { ControllerQueue } from "./metadata/controller-queue";
@@ -54,6 +54,22 @@ export function registerControllerMetrics(options: ControllerMetricsOptions): vo
     if (!quorum.isActive) return;
     for (const { name, partitions } of metadata.image.topicsById.values()) yield [[name], partitions.length] as const;
   });
+  // Leaders report these for their partitions. kafka_exporter also has them for a partition without a leader, so alerts rely on that.
+  const ofOffline = (name: string, help: string, value: (state: PartitionImage) => number) =>
+    metrics.gauge(`kafka_topic_partition_${name}`, help, ["topic", "partition"], function* () {
+      if (!quorum.isActive || countsOf(metadata.image).offline === 0) return;
+      for (const { name: topic, partitions } of metadata.image.topicsById.values())
+        for (const [partition, state] of partitions.entries())
+          if (state.leader === NO_NODE) yield [[topic, String(partition)], value(state)] as const;
+    });
+  ofOffline("replicas", "Replicas of the partition.", ({ replicas }) => replicas.length);
+  ofOffline("in_sync_replica", "Replicas in the ISR.", ({ isr }) => isr.length);
+  ofOffline(
+    "under_replicated_partition",
+    "1 where a replica is out of the ISR, even one that a reassignment adds.",
+    ({ isr, replicas }) => Number(isr.length < replicas.length),
+  );
+  ofOffline("leader_is_preferred", "1 where the preferred replica is the leader.", () => 0);
   metrics.gauge("moldau_tenant_partitions", "Partitions of a tenant's topics.", ["tenant"], function* () {
     if (!quorum.isActive) return;
     for (const { name, isDeleted } of tenantsOf(metadata.image).values())

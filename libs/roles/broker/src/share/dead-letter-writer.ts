@@ -33,6 +33,12 @@ const SIZE_ERRORS: ReadonlySet<number> = new Set([KafkaError.MESSAGE_TOO_LARGE, 
 /** The error concerns the records of a batch. The topic may accept other letters. */
 class RejectedLettersError extends Error {}
 
+/** The leader of the dead-letter topic has moved, or has not responded. */
+class UnreachedLeaderError extends Error {}
+
+/** Kafka counts an unreached leader as a failure only after this many attempts. Source: ShareGroupDLQStateManager. */
+const KAFKA_ATTEMPTS = 5;
+
 const utf8 = new TextEncoder();
 
 /** The share-partition whose records have failed. */
@@ -89,7 +95,8 @@ export class DeadLetterWriter {
         retries = 0;
         source.serve();
       } catch (error) {
-        host.metrics.failedDeadLetterRequests.cell(groupId).value++;
+        if (!(error instanceof UnreachedLeaderError) || retries + 1 >= KAFKA_ATTEMPTS)
+          host.metrics.failedDeadLetterRequests.cell(groupId).value++;
         const { offset } = letters[0]!;
         if (error instanceof RejectedLettersError) {
           // The letters are sent one at a time, to find the one that the topic rejects.
@@ -123,13 +130,14 @@ export class DeadLetterWriter {
     let reason = "";
     for await (const batch of this.#formsOf(drafts, codec)) {
       ({ errorCode, reason } = await appendDeadLetters(this.host.context, topic, key.partition, batch).catch(
-        (cause: Error) => Promise.reject(new Error(`${cannotWrite}: ${cause.message}`, { cause })),
+        (cause: Error) => Promise.reject(new UnreachedLeaderError(`${cannotWrite}: ${cause.message}`, { cause })),
       ));
       if (!SIZE_ERRORS.has(errorCode)) break;
     }
     if (SIZE_ERRORS.has(errorCode) || errorCode === KafkaError.INVALID_RECORD) {
       throw new RejectedLettersError(`the dead-letter topic ${topic.name} rejects a record: ${reason}`);
     }
+    if (errorCode === KafkaError.NOT_LEADER_OR_FOLLOWER) throw new UnreachedLeaderError(`${cannotWrite}: ${reason}`);
     if (errorCode !== KafkaError.NONE) throw new Error(`${cannotWrite}: ${reason}`);
     for (const span of spans) span.end("the job has failed");
     metrics.deadLetters.cell(key.groupId).value += drafts.length;

@@ -85,7 +85,7 @@ export function shareMetrics(metrics: Metrics, loaded: () => Iterable<[Labels, S
     ),
     failedDeadLetterRequests: metrics.counter(
       "kafka_server_sharegroupmetrics_deadletterqueuefailedproducerequests_total",
-      "Failed attempts to write a batch of dead letters. The records wait for the next attempt.",
+      "Failed attempts to write a batch of dead letters; for a leader that has moved or does not respond, from the fifth on. The records wait for the next attempt.",
       ["group"],
     ),
   };
