@@ -42,7 +42,7 @@ const columns: Column<ClientRow>[] = [
   },
   {
     title: "Principal",
-    look: "long",
+    look: "long names",
     cell: ({ principal, address }) => (
       <>
         {visible(principal)}
@@ -52,7 +52,7 @@ const columns: Column<ClientRow>[] = [
   },
   {
     title: "Topics and groups",
-    look: "long",
+    look: "long names",
     cell: ({ topics, groups }) => (
       <>
         {topics.names.length + groups.names.length === 0 ? UNKNOWN : <Names section="topics" {...topics} />}
