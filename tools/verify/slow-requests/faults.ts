@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { connect } from "node:net";
+import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { createConsumer, createProducer, createTransactionalProducer } from "@moldau/client";
 import type { RequestCause } from "@moldau/console-api";
@@ -15,6 +15,8 @@ export interface Fault {
   /** A client id and a topic that must be listed as affected. */
   readonly client: string;
   readonly topic?: string;
+  /** An API that must be listed. */
+  readonly api?: string;
   /** The span that shows the wait. */
   readonly span?: string;
   prepare?(site: Site): Promise<unknown>;
@@ -29,8 +31,41 @@ async function write(site: Site, clientId: string, topic: string, sizes: readonl
   for (const size of sizes) await producer.send({ topic, value: randomBytes(size) });
 }
 
-function fetchFrame(clientId: string, topic: string): Buffer {
-  const [apiVersion, maxBytes] = [4, 50_000_000];
+/** Lasts as long as the other faults. A single failure could be older than `--since` by the time that the command has started. */
+async function keepFailing(attempt: () => Promise<void>): Promise<void> {
+  for (let i = 0; i < 4; i++) await Promise.all([assert.rejects(attempt()), sleep(FAULT_MS / 3)]);
+}
+
+/** Opens a connection that does not read. */
+async function connectTo(site: Site): Promise<Socket> {
+  const { hostname, port } = new URL(`tcp://${site.bootstrap[0]}`);
+  const socket = connect(Number(port), hostname).pause();
+  site.sockets.push(socket.on("error", () => undefined));
+  await once(socket, "connect");
+  return socket;
+}
+
+/** Sends one fetch, and does not read its response. The connection stays open while the causes are listed. */
+async function fetchWithoutReading(site: Site, clientId: string, maxBytes: number): Promise<number> {
+  const socket = await connectTo(site);
+  socket.write(fetchFrame(clientId, "pictures", maxBytes));
+  await sleep(FAULT_MS);
+  return GATEWAY;
+}
+
+/** Runs `work` a little after the syncs of some files have begun to wait, so that it waits less than its own time limits. */
+async function whileHeld(site: Site, text: string, work: () => Promise<unknown>): Promise<void> {
+  await Promise.all([site.holdSyncs(text), sleep(FAULT_MS / 4).then(work)]);
+}
+
+async function beginTransaction({ bootstrap }: Site, id: string) {
+  const producer = createTransactionalProducer({ bootstrap, clientId: id, transactionalId: id });
+  await producer.beginTransaction();
+  return producer;
+}
+
+function fetchFrame(clientId: string, topic: string, maxBytes: number): Buffer {
+  const apiVersion = 4;
   const writer = new Writer();
   writeRequestHeader(writer, { apiKey: ApiKey.Fetch, apiVersion, correlationId: 1, clientId });
   const topics = [{ topic, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: maxBytes }] }];
@@ -43,7 +78,12 @@ function fetchFrame(clientId: string, topic: string): Buffer {
 export const faults: Readonly<Record<string, Fault>> = {
   "a frozen follower": {
     ...{ cause: "follower", client: "shop", topic: "orders", span: "wait for follower" },
-    run: (site) => site.freeze("broker-3").then(() => 3),
+    api: "DeleteRecords",
+    async run(site) {
+      const frozen = site.freeze("broker-3");
+      await Promise.all([frozen, site.admin.deleteRecords([{ topic: "orders", partition: 0, beforeOffset: 1 }])]);
+      return 3;
+    },
   },
 
   "a slow disk": {
@@ -75,6 +115,36 @@ export const faults: Readonly<Record<string, Fault>> = {
     },
   },
 
+  "a transaction whose coordinator waits for a disk": {
+    ...{ cause: "disk", client: "clerk", topic: "ledger", span: "verify transaction" },
+    prepare: ({ admin }) => admin.createTopic({ name: "ledger", assignments: [[2]] }),
+    async run(site) {
+      await using producer = await beginTransaction(site, "clerk");
+      await whileHeld(site, "__transaction_state", () => producer.send({ topic: "ledger", value: "debit" }));
+      await producer.commitTransaction();
+      return (await site.admin.describeTopics(["__transaction_state"]))[0]!.partitions[0]!.leader;
+    },
+  },
+
+  "a commit whose marker waits for a disk": {
+    ...{ cause: "disk", client: "cashier", api: "EndTxn", span: "sync" },
+    async run(site) {
+      await using producer = await beginTransaction(site, "cashier");
+      await producer.send({ topic: "ledger", value: "credit" });
+      await whileHeld(site, "/ledger-0/", () => producer.commitTransaction());
+      return 2;
+    },
+  },
+
+  "slow disks of the controllers": {
+    ...{ cause: "quorum", client: "operator", topic: "coupons", span: "wait for quorum" },
+    async run(site) {
+      const { leaderId } = (await site.admin.describeQuorum())!;
+      await whileHeld(site, "/controller-", () => site.admin.createTopic({ name: "coupons", assignments: [[1]] }));
+      return leaderId;
+    },
+  },
+
   "a controller's election": {
     ...{ cause: "election", client: "operator", topic: "refunds", span: "wait for active controller" },
     async run(site) {
@@ -91,16 +161,12 @@ export const faults: Readonly<Record<string, Fault>> = {
       await site.admin.createTopic({ name: "pictures", assignments: [[1]] });
       await write(site, "camera", "pictures", Array<number>(24).fill(900_000));
     },
-    async run(site) {
-      const { hostname, port } = new URL(`tcp://${site.bootstrap[0]}`);
-      const socket = connect(Number(port), hostname).pause();
-      await once(socket, "connect");
-      // The buffers of the sockets may have room for a whole response.
-      for (let i = 0; i < 10; i++) socket.write(fetchFrame("stuck", "pictures"));
-      await sleep(FAULT_MS);
-      socket.destroy();
-      return GATEWAY;
-    },
+    run: (site) => fetchWithoutReading(site, "stuck", 50_000_000),
+  },
+
+  "an unread response that fits into the kernel's buffer": {
+    ...{ cause: "client", client: "sleepy", topic: "pictures", span: "answer" },
+    run: (site) => fetchWithoutReading(site, "sleepy", 1_000_000),
   },
 
   "a slow bucket": {
@@ -136,13 +202,28 @@ export const faults: Readonly<Record<string, Fault>> = {
       await site.admin.createTopic({ name: "salaries", assignments: [[1]] });
       await site.moldau("acl", "add", "--user", "payroll", "--producer", "--topic", "salaries");
     },
-    run: (site) => assert.rejects(write(site, "intern", "salaries", [1])).then(() => GATEWAY),
+    run: (site) => keepFailing(() => write(site, "intern", "salaries", [1])).then(() => GATEWAY),
+  },
+
+  "a request above socket.request.max.bytes": {
+    ...{ cause: "error", error: "MESSAGE_TOO_LARGE", client: "bulk" },
+    async run(site) {
+      await keepFailing(async () => {
+        const socket = await connectTo(site);
+        socket.write(fetchFrame("bulk", "ledger", 0));
+        await once(socket.resume(), "data");
+        socket.write(Buffer.from([0x7f, 0, 0, 0]));
+        await once(socket, "close");
+        throw new Error("the connection was closed");
+      });
+      return GATEWAY;
+    },
   },
 
   "an oversized record": {
     ...{ cause: "error", error: "MESSAGE_TOO_LARGE", client: "scanner", topic: "invoices" },
     prepare: ({ admin }) =>
       admin.createTopic({ name: "invoices", assignments: [[2]], configs: { "max.message.bytes": "100000" } }),
-    run: (site) => assert.rejects(write(site, "scanner", "invoices", [200_000])).then(() => 2),
+    run: (site) => keepFailing(() => write(site, "scanner", "invoices", [200_000])).then(() => 2),
   },
 };

@@ -1,6 +1,7 @@
 // A cluster of separate processes under mixed load, with the means to disturb it.
 import assert from "node:assert/strict";
 import { readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import type { Socket } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Admin, createAdmin, createConsumer, createProducer } from "@moldau/client";
@@ -22,6 +23,8 @@ export class Site {
   admin!: Admin;
   /** How long the bucket takes for a part of an object. */
   downloadMs = 0;
+  /** The connections of clients that do not read. */
+  readonly sockets: Socket[] = [];
   readonly #slowDisk = join(temporaryFolder("slow-requests"), "slow-disk");
   readonly #stopping = new AbortController();
   readonly #load: Promise<void>[] = [];
@@ -71,6 +74,7 @@ export class Site {
 
   async close(): Promise<void> {
     this.#stopping.abort();
+    for (const socket of this.sockets) socket.destroy();
     await Promise.allSettled([...this.#load, this.admin.close()]);
     await this.cluster.stop();
     closeMockServers();

@@ -44,7 +44,8 @@ describeUnless(process.platform !== "linux" && "Linux not found")("slow requests
     const summary = summaryOf(causes);
     const [first] = causes;
     assert.deepEqual([first?.cause, first?.nodeId, first?.error], [fault.cause, nodeId, fault.error ?? null], summary);
-    const { clients, topics, traceId } = first!;
+    const { apis, clients, topics, traceId } = first!;
+    assert(fault.api === undefined || apis.includes(fault.api), summary);
     assert(clients.includes(`${fault.client} (127.0.0.1)`), `the clients are ${clients.join()}`);
     assert(fault.topic === undefined || topics.includes(fault.topic), `the topics are ${topics.join()}`);
     await eventually(() => {
@@ -66,6 +67,7 @@ describeUnless(process.platform !== "linux" && "Linux not found")("slow requests
   check("the text has each cause, and a trace for each", async () => {
     const text = await site.moldau("trace", "--slow");
     assert.match(text, /^\d+ % waited for follower 3\n +requests: +\d+ .*\n +clients: +shop /m);
+    assert.match(text, / gateway blocked .* ◀ slowest$/m);
     assert.match(text, /^waited for follower 3: trace \w{32},[^]* wait for follower 3 /m);
   });
 });

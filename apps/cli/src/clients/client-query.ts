@@ -37,11 +37,25 @@ export function queryOf({
   topic,
   group,
 }: ClientOptions): ClientQuery {
+  // A principal always has a type, and users are nearly the only one.
+  if (principal?.includes(":") === false) principal = `User:${principal}`;
   return { sort: ORDERS.get(sort), search, principal, clientId, address, gateway, topic, group };
 }
 
-export async function listClients(admin: Pick<Admin, "listClients">, query: ClientQuery): Promise<ClientList> {
+export async function listClients(
+  admin: Pick<Admin, "listClients" | "describeNodes">,
+  query: ClientQuery,
+): Promise<ClientList> {
   const list = await admin.listClients(query);
-  if (list !== undefined) return list;
-  throw new CliError("this cluster does not list its clients; that needs Moldau 0.8 or later");
+  if (list === undefined) throw new CliError("this cluster does not list its clients; that needs Moldau 0.8 or later");
+  if (list.total === 0 && query.gateway !== undefined) await checkGateway(admin, query.gateway);
+  return list;
+}
+
+async function checkGateway(admin: Pick<Admin, "describeNodes">, wantedId: number): Promise<void> {
+  const gateways = (await admin.describeNodes()).nodes.filter(({ roles }) => roles.includes("gateway"));
+  // A caller may be unable to see the roles.
+  if (gateways.length === 0 || gateways.some(({ nodeId }) => nodeId === wantedId)) return;
+  const known = gateways.map(({ nodeId, name }) => (name ? `${nodeId} (${name})` : nodeId));
+  throw new CliError(`no gateway has the id ${wantedId}; the gateways are ${known.join(", ")}`);
 }

@@ -76,3 +76,9 @@ it("top stays on the screen while the cluster does not respond, and restores the
     false,
   ]);
 });
+
+it("client list takes a bare name for a user", async () => {
+  const { run, listClients } = start("client list --principal alice");
+  await run();
+  expect(listClients).toHaveBeenCalledWith({ sort: "bytes", principal: "User:alice" });
+});

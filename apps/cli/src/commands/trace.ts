@@ -3,6 +3,7 @@
 // their requests for a few seconds. A probe is a request or record that the command sends itself.
 import { GENERATED_NODE_IDS, withNodeNames } from "@moldau/base";
 import {
+  type GatewayAge,
   labelOf,
   missingGatewaysOf,
   passesThrough,
@@ -93,15 +94,20 @@ async function run(session: Session, topic: string | undefined, options: Options
   if (options.slow && options.id !== undefined) throw usageError("--slow excludes --id");
   if (options.since !== undefined && (!options.slow || options.since > SLOW_PERIOD_MS))
     throw usageError("--since needs --slow, and is at most 10m, since gateways keep no older requests");
+  // The period ends now, however long a frozen node delays the spans. Without --since the gateways' own limit applies, which does
+  // not depend on this machine's clock.
+  const sinceMs = options.since === undefined ? 0 : terminal.wallMs() - options.since;
   const services = { urls: options.service ?? [], problems: new Set<string>() };
   const { properties } = await session.target();
   const readSpans = spanReader(adminPortsOf(properties, terminal.env), given);
   const hasUser = /SASL|SSL/i.test(properties.get("security.protocol") ?? "");
+  let youngest: GatewayAge | undefined;
   const read: ReadSpans = async (query) => {
     const signal = query.sampleMs ? terminal.interrupted() : undefined;
     const ofServices = options.slow ? [] : readServiceSpans(session, services, query);
     const [all, served] = await Promise.all([readSpans(query, signal), ofServices]);
-    const { spans, warning } = missingGatewaysOf(all);
+    const { spans, warning, ...history } = missingGatewaysOf(all);
+    youngest = history.youngest;
     if (warning !== undefined) services.problems.add(warning);
     // Every process of this release adds its list of gateways.
     if (query.listsGateways && spans.length === all.length)
@@ -132,7 +138,7 @@ async function run(session: Session, topic: string | undefined, options: Options
     found.push(await traceOfProbe(session, read, await traceEndOffsets(session, topic)));
   }
   for (const problem of services.problems) await terminal.notes.write(`warning: ${problem}\n`);
-  if (options.slow) return showSlow(session, found, options);
+  if (options.slow) return showSlow(session, found, options, { sinceMs, youngest });
   const drawn = found.slice(0, options.count);
   await print(session, options, drawn.map(dataOf), async () => {
     if (found.length === 0) return nothingFound({ ...options, topic });
@@ -142,15 +148,20 @@ async function run(session: Session, topic: string | undefined, options: Options
   });
 }
 
-async function showSlow(session: Session, traces: readonly Trace[], options: Options): Promise<void> {
+async function showSlow(
+  session: Session,
+  traces: readonly Trace[],
+  options: Options,
+  { sinceMs, youngest }: { sinceMs: number; youngest: GatewayAge | undefined },
+): Promise<void> {
   const { since: periodMs = SLOW_PERIOD_MS } = options;
   const byId = new Map(traces.map((each) => [each.traceId, each]));
-  // Without --since the gateways' own limit applies, which does not depend on this machine's clock.
-  const sinceMs = options.since === undefined ? 0 : session.terminal.wallMs() - periodMs;
   const causes = slowGroupsOf(traces, sinceMs).map((group) => ({ ...group, trace: byId.get(group.traceId)! }));
   const data = causes.map((group) => ({ ...group, trace: dataOf(group.trace) }));
   const drawn = causes.map(({ trace: each }) => each);
-  await print(session, options, data, async () => slowReport(causes, periodMs, await drawingOf(session, drawn)));
+  await print(session, options, data, async () =>
+    slowReport(causes, { periodMs, youngest }, await drawingOf(session, drawn)),
+  );
 }
 
 function dataOf(each: Trace) {

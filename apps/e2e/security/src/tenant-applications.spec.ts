@@ -82,6 +82,26 @@ it("shows a tenant its own clients with its own names, and a user without permis
   await expect(outsider.listClients({ limit: -1 })).rejects.toThrow("limit must be a whole number");
 });
 
+it("lists a client with a wrong password, but not as the user that it claims to be, and one that is denied a topic", async () => {
+  const sasl = { mechanism: "SCRAM-SHA-256", username: "ada", password: "outdated" } as const;
+  await using stale = createAdmin({ bootstrap: cluster.bootstrap, sasl, clientId: "stale" });
+  await using denied = createAdmin({ ...as("outsider"), clientId: "denied" });
+  await expect(stale.listTopics()).rejects.toThrow();
+  await expect(denied.describeTopics(["bank.orders"])).rejects.toThrow();
+  const failing = async () => {
+    const lists = await Promise.all([
+      root!.listClients({ clientId: "stale" }),
+      root!.listClients({ topic: "bank.orders" }),
+    ]);
+    return lists.flatMap((list) => list!.clients.map(({ principal, lastError }) => `${principal} ${lastError}`));
+  };
+  await until("both are listed", async () => (await failing()).length === 2);
+  expect(await failing()).toEqual([
+    "User:ANONYMOUS SASL_AUTHENTICATION_FAILED",
+    "User:outsider TOPIC_AUTHORIZATION_FAILED",
+  ]);
+});
+
 it("keeps an ACL for everybody and everything inside the tenant", async () => {
   expect([await createUser("shop.bob"), await createUser("outsider")]).toEqual([
     undefined,

@@ -32,7 +32,7 @@ export { envelopeOf, type RecordEnvelope } from "./record-envelope";
 export { effectText, resetEffect } from "./reset-effect";
 export { applyReset, NothingToShift, planReset, type ResetPlan, type ResetTarget } from "./reset-plan";
 export { type PartitionSkew, percentOf, readSkew, SKEW_PERIOD_MS, type TopicSkew } from "./skew";
-export { missingGatewaysOf, slowGroupsOf } from "./slow-requests";
+export { type GatewayAge, missingGatewaysOf, slowGroupsOf } from "./slow-requests";
 export { readStreamsGroup, type StreamsGroupLag } from "./streams-group";
 export { CLI, serviceTracesPath, type Span } from "./span";
 export {

@@ -46,3 +46,10 @@ it("names the gateways for which no process has responded", () => {
   expect([spans, warning]).toEqual([[other], expect.stringContaining("gateways 301, 303 are missing")]);
   expect(missingGatewaysOf([list("301,302"), list("303")]).warning).toBeUndefined();
 });
+
+it("finds the gateway with the shortest history", () => {
+  const list = (nodes: string, uptimeMs: number) =>
+    request("", 0, { "moldau.gateways": "301,302", "moldau.nodes": nodes, "moldau.uptime_ms": uptimeMs });
+  const { youngest } = missingGatewaysOf([list("1", 10), list("301", 900), list("2,302", 50)]);
+  expect(youngest).toEqual({ nodeId: 302, uptimeMs: 50 });
+});

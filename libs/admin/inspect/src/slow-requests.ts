@@ -7,13 +7,15 @@ import { type Part, topicsOf, type Trace } from "./trace";
 const SIMILAR = "moldau.similar_requests";
 
 /** Each gets the responsible node's id after a space, or an empty text if none is known. */
-const texts: Record<Exclude<RequestCause, "error">, (node: string) => string> = {
+const texts: Record<Exclude<RequestCause, "error" | "unavailable">, (node: string) => string> = {
   follower: (node) => `waited for follower${node}`,
   disk: (node) => `waited for the disk of broker${node}`,
   bucket: (node) => `waited for tiered storage at broker${node}`,
   quota: (node) => `were throttled by a quota at gateway${node}`,
   shard_load: (node) => `waited for coordinator${node} to load its shards`,
   election: (node) => `waited for the election of ${node === "" ? "a controller" : `controller${node}`}`,
+  quorum: (node) => `waited for the metadata quorum of controller${node}`,
+  mirror: (node) => `waited for a mirror at gateway${node}`,
   client: (node) => `waited for their client to read the response from gateway${node}`,
   blocked_gateway: (node) => `waited for gateway${node}, whose event loop was blocked`,
   gateway: (node) => `waited in gateway${node}`,
@@ -22,11 +24,20 @@ const texts: Record<Exclude<RequestCause, "error">, (node: string) => string> = 
   controller: (node) => `waited for controller${node}`,
 };
 
+export interface GatewayAge {
+  nodeId: number;
+  uptimeMs: number;
+}
+
 /**
  * Takes out the spans in which each process that has responded names its nodes and the cluster's gateways. `warning` names the
- * gateways for which no process has responded.
+ * gateways for which no process has responded. `youngest` is the gateway that has started last, and so has the shortest history.
  */
-export function missingGatewaysOf(all: readonly Span[]): { spans: Span[]; warning: string | undefined } {
+export function missingGatewaysOf(all: readonly Span[]): {
+  spans: Span[];
+  warning: string | undefined;
+  youngest: GatewayAge | undefined;
+} {
   const isList = ({ attributes }: Span) => "moldau.gateways" in attributes;
   const lists = all.filter(isList);
   const idsIn = (key: string) =>
@@ -36,7 +47,16 @@ export function missingGatewaysOf(all: readonly Span[]): { spans: Span[]; warnin
   const warning =
     `the requests of ${missing.length === 1 ? "gateway" : "gateways"} ${missing.join(", ")} are missing: ` +
     "a gateway must respond, run this release, and have an RPC listener or be given to moldau trace with --admin";
-  return { spans: all.filter((span) => !isList(span)), warning: missing.length > 0 ? warning : undefined };
+  const gateways = idsIn("moldau.gateways");
+  const [youngest] = lists
+    .flatMap(({ attributes: { "moldau.nodes": nodes, "moldau.uptime_ms": uptimeMs } }) => {
+      const id = String(nodes)
+        .split(",")
+        .find((each) => gateways.has(each));
+      return id === undefined || uptimeMs === undefined ? [] : { nodeId: Number(id), uptimeMs: Number(uptimeMs) };
+    })
+    .sort((a, b) => a.uptimeMs - b.uptimeMs);
+  return { youngest, spans: all.filter((span) => !isList(span)), warning: missing.length > 0 ? warning : undefined };
 }
 
 /** The causes of the requests that have ended since `sinceMs`, the most frequent first. */
@@ -52,7 +72,8 @@ export function slowGroupsOf(traces: readonly Trace[], sinceMs = 0): SlowGroup[]
       return {
         cause,
         nodeId: nodeOf(slowest),
-        error: cause === "error" ? String(slowest.attributes["error.type"]) : null,
+        error: cause === "error" || cause === "unavailable" ? String(slowest.attributes["error.type"]) : null,
+        host: hostOf(slowest),
         text,
         requests: countOf(parts),
         share: countOf(parts) / total,
@@ -61,6 +82,9 @@ export function slowGroupsOf(traces: readonly Trace[], sinceMs = 0): SlowGroup[]
         clients: byFrequency(parts, clientsOf),
         topics: byFrequency(parts, topicsOf),
         groups: byFrequency(parts, ({ attributes }) => [String(attributes["messaging.consumer.group.name"] ?? "")]),
+        transactionalIds: byFrequency(parts, ({ attributes }) => [
+          String(attributes["messaging.kafka.transactional.id"] ?? ""),
+        ]),
         traceId: slowest.traceId,
       };
     })
@@ -71,6 +95,8 @@ function textOf(request: Part): string {
   const { "moldau.cause": cause, "error.type": error } = request.attributes;
   const nodeId = nodeOf(request);
   if (cause === "error") return `failed with ${error}${nodeId === null ? "" : ` at node ${nodeId}`}`;
+  if (cause === "unavailable")
+    return `failed with ${error}, because ${nodeId === null ? "no node was available" : `node ${nodeId} was unavailable`}`;
   // A newer gateway may know further causes.
   const text = texts[cause as keyof typeof texts] ?? ((node) => `had the cause ${cause} at node${node}`);
   return text(nodeId === null ? "" : ` ${nodeId}`);
@@ -79,6 +105,11 @@ function textOf(request: Part): string {
 function nodeOf({ attributes }: Part): number | null {
   const nodeId = attributes["moldau.cause.node.id"];
   return nodeId === undefined ? null : Number(nodeId);
+}
+
+function hostOf(request: Part): string | null {
+  const { "moldau.node.id": gatewayId, "host.name": host } = request.attributes;
+  return host !== undefined && gatewayId === nodeOf(request) ? String(host) : null;
 }
 
 function delayOf({ attributes }: Part): number {

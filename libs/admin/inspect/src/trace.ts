@@ -70,7 +70,10 @@ function traceOf(traceId: string, spans: readonly Span[]): Trace {
   const startMs = Math.min(...parts.map((part) => part.startMs));
   const endMs = Math.max(...parts.map((part) => part.startMs + part.durationMs));
   const blamed = parts.filter(({ name, service }) => !IDLE.has(name) && service !== CLI);
-  const slowest = (blamed.length > 0 ? blamed : parts).reduce((a, b) => (b.selfMs > a.selfMs ? b : a));
+  // The pause of a gateway also lengthens the spans that it overlaps.
+  const isBlocked = parts.some(({ attributes }) => attributes["moldau.cause"] === "blocked_gateway");
+  const pause = isBlocked ? parts.find(({ name }) => name === "gateway blocked") : undefined;
+  const slowest = pause ?? (blamed.length > 0 ? blamed : parts).reduce((a, b) => (b.selfMs > a.selfMs ? b : a));
   return { traceId, startMs, durationMs: endMs - startMs, parts, slowest };
 }
 

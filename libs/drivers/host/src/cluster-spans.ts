@@ -16,7 +16,11 @@ export async function processSpans(
   const spans = await querySpans(tracing, query);
   if (!query.listsGateways) return spans;
   const gateways = [...(image?.brokers.values() ?? [])].filter((node) => hasRole(node, "gateway") && !node.fenced);
-  const attributes = { "moldau.gateways": gateways.map(({ nodeId }) => nodeId).join(), "moldau.nodes": ownIds.join() };
+  const attributes = {
+    "moldau.gateways": gateways.map(({ nodeId }) => nodeId).join(),
+    "moldau.nodes": ownIds.join(),
+    "moldau.uptime_ms": Math.round(process.uptime() * 1_000),
+  };
   const ids = { traceId: "", spanId: randomUUID(), parentSpanId: "", service: "", nodeId: -1 };
   const times = { startMs: 0, durationMs: 0 };
   return [...spans, { name: "gateways", kind: "internal", attributes, links: [], error: undefined, ...ids, ...times }];

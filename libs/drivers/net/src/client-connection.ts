@@ -27,6 +27,7 @@ import type { GatheredRequests } from "./gathered-requests";
 import type { Limits } from "./limits";
 import { type MemoryBudget, type MemoryHolder, SMALL_REQUEST_BYTES } from "./memory-budget";
 import { readBuffered } from "./read-buffered";
+import { ReadingWatch } from "./reading-watch";
 import { SendQueue } from "./send-queue";
 import { ProgressCheck } from "./progress-check";
 import type { ClientAddress } from "./remote-address";
@@ -121,6 +122,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
   private readonly progress = new ProgressCheck();
   /** The result of `queuedInHandle` at the previous sweep. A change shows that the client is reading. */
   private queuedBefore = 0;
+  private readingWatch: ReadingWatch | undefined;
 
   constructor(private readonly options: ConnectionOptions<D>) {
     const { accepted } = options;
@@ -211,6 +213,10 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     if (!this.closed) this.muting.extend(ms);
   }
 
+  watchReading(onStopped: () => boolean): void {
+    (this.readingWatch ??= new ReadingWatch()).begin(onStopped);
+  }
+
   loggedIn(): void {
     const before = this.login;
     this.login = LOGIN_DONE;
@@ -270,6 +276,7 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
     const queued = queuedInHandle(this.socket);
     if (this.unsentBytes === 0 || queued !== this.queuedBefore) this.lastWrittenMs = nowMs;
     this.queuedBefore = queued;
+    this.readingWatch?.check(this);
     this.account();
     const silentMs = nowMs - this.lastReadMs;
     if (nowMs - this.openedAtMs >= this.maxAgeMs)
@@ -431,6 +438,8 @@ export class ClientConnection<D> implements Connection<D>, MemoryHolder {
       freed += slot.frame.length;
       if (slot.answer === null) slot.giveBack();
       else this.write(slot.answer, slot);
+      // A watched response keeps its slot, which must not keep the records.
+      slot.answer = null;
       if (slot.isFrameFree) this.options.memory.give(slot.frame);
     }
     if (this.closed) return;

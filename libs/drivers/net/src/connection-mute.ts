@@ -5,8 +5,11 @@
 //   lifted → open          the next request is taken
 import { assert, atLeastMs, timerMs } from "@moldau/base";
 
-/** A request that comes so soon after a mute has waited for its end. */
-const AFTER_MUTE_MS = 20;
+/**
+ * A request that comes soon after a mute has waited for its end. Most clients wait by themselves, so the network and their own
+ * timers delay it further. The allowance is a part of the mute, so that it cannot make a short one look long.
+ */
+const AFTER_MUTE = { minMs: 20, share: 0.25, maxMs: 1_000 };
 
 type State =
   | { readonly at: "open" }
@@ -49,7 +52,10 @@ export class ConnectionMute {
     const { state } = this;
     assert(state.at !== "muted", "a request of a muted connection is taken");
     this.state = OPEN;
-    return state.at === "lifted" && nowMs - state.endedMs < AFTER_MUTE_MS ? state.startedMs : 0;
+    if (state.at !== "lifted") return 0;
+    const { minMs, share, maxMs } = AFTER_MUTE;
+    const allowedMs = Math.min(minMs + share * (state.endedMs - state.startedMs), maxMs);
+    return nowMs - state.endedMs < allowedMs ? state.startedMs : 0;
   }
 
   /** Cancels the timer. */

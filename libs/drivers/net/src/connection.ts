@@ -37,6 +37,11 @@ export interface Connection<D = unknown> {
    * server's clock.
    */
   readonly heldSinceMs: number;
+  /**
+   * Watches the response that is about to be written. While the client reads none of it, `onStopped` is called about once a
+   * second, until it returns true.
+   */
+  watchReading?(onStopped: () => boolean): void;
   /** The client has logged in, so the limits for unauthenticated connections no longer apply. */
   loggedIn(): void;
   /** Closes the connection; responses that have not been sent are lost. The reason goes to the log. */

@@ -23,6 +23,8 @@ export interface SystemCalls {
   peek(socket: number, into: Uint8Array): number | "full";
   /** Sets the size of a socket's buffer; the kernel doubles it for its own needs. Source: socket(7), SO_SNDBUF, SO_RCVBUF. */
   setBuffer(socket: number, which: "send" | "receive", sizeBytes: number): void;
+  /** The bytes in the send buffer of a socket; 0 if they cannot be counted. Source: tcp(7), SIOCOUTQ. */
+  unacknowledgedBytes(socket: number): number;
   /** Like `sendFile`, from a socket to a pipe or from a pipe to a socket. "full" also if `from` has nothing. Source: splice(2). */
   splice(from: number, to: number, length: number): number | "full";
   /** Returns undefined if the system rejects a pipe of that size. */
@@ -49,6 +51,7 @@ const options = { send: 7, receive: 8 };
 const O_CLOEXEC = 0x80000;
 const F_SETPIPE_SZ = 1031;
 const FIONREAD = 0x541b;
+const SIOCOUTQ = 0x5411;
 const MSG_PEEK = 2;
 const MSG_MORE = 0x8000;
 const SPLICE_F_NONBLOCK = 2;
@@ -88,6 +91,7 @@ function load(): SystemCalls | undefined {
       },
       writeByte: ({ writeEnd }, byte) => write(writeEnd, byte, 1) === 1,
       isEmpty: ({ readEnd }) => ioctl(readEnd, FIONREAD, "void *", value) === 0 && value[0] === 0,
+      unacknowledgedBytes: (socket) => (ioctl(socket, SIOCOUTQ, "void *", value) === 0 ? value[0]! : 0),
       setBuffer(socket, which, sizeBytes) {
         value[0] = sizeBytes;
         // A failure is ignored: only speed depends on the size.

@@ -32,3 +32,10 @@ it("counts a flood from ever new callers within bounds, and loses no other cause
   expect([countOf("denied", 60_000), countOf("follower", 60_000)]).toEqual([6_000, 1]);
   expect([requests.spans(60_000).length, recorded.length]).toEqual([512, 60 * 20 + 1]);
 });
+
+it("keeps the trace of a quiet caller beside a noisy one with the same cause", () => {
+  const { requests, add } = start();
+  for (let i = 0; i < 500; i++) add("denied", "noisy", i);
+  add("denied", "quiet", 500);
+  expect(requests.spans(500).map(({ attributes }) => attributes["moldau.similar_requests"])).toEqual([500, 1]);
+});

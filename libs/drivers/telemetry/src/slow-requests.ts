@@ -2,7 +2,7 @@ import type { FinishedSpan, SlowRequest } from "./telemetry";
 
 /** The attribute of a kept request's span that has the number of requests for which it stands. */
 const SIMILAR = "moldau.similar_requests";
-/** The limit for an overload, in which every request is slow. The first request with a cause is recorded regardless. */
+/** The limit for an overload, in which every request is slow. Each cause may also record this many new callers, so that a noisy client hides no other. */
 const RECORDED_PER_SECOND = 20;
 /** A kept trace stands for the similar requests of this time. */
 const PERIOD_MS = 10_000;
@@ -28,13 +28,22 @@ export class SlowRequests {
   readonly #latestByCaller = new Map<string, Kept>();
   #secondSinceMs = -Infinity;
   #recordedInSecond = 0;
+  readonly #newCallersInSecond = new Map<string, number>();
 
   /** Counts a request. `record` is called within the rate limit, and returns the request's spans. */
   add(request: SlowRequest, nowMs: number, record: () => readonly FinishedSpan[]): void {
     const ofCause = current(this.#latestByCause.get(request.cause), nowMs);
     const similar = current(this.#latestByCaller.get(callerKeyOf(request)), nowMs);
-    if (nowMs - this.#secondSinceMs >= 1_000) [this.#secondSinceMs, this.#recordedInSecond] = [nowMs, 0];
-    const isWithinLimit = ++this.#recordedInSecond <= RECORDED_PER_SECOND;
+    if (nowMs - this.#secondSinceMs >= 1_000) {
+      [this.#secondSinceMs, this.#recordedInSecond] = [nowMs, 0];
+      this.#newCallersInSecond.clear();
+    }
+    let inSecond = ++this.#recordedInSecond;
+    if (similar === undefined) {
+      inSecond = (this.#newCallersInSecond.get(request.cause) ?? 0) + 1;
+      this.#newCallersInSecond.set(request.cause, inSecond);
+    }
+    const isWithinLimit = inSecond <= RECORDED_PER_SECOND;
     if (ofCause !== undefined && !isWithinLimit && !request.isSampled) return void (similar ?? ofCause).count++;
     const spans = record();
     if (similar === undefined) return this.#keep({ request, sinceMs: nowMs, spans, count: 1 });

@@ -482,7 +482,7 @@ function brokerService(
     epochEnds: createEpochEnds(core),
     deleteRecords: createDeleteRecords(core),
     describeLogDirs: createDescribeLogDirs(core),
-    alterReplicaLogDirs: createAlterReplicaLogDirs(moves, core.clock),
+    alterReplicaLogDirs: createAlterReplicaLogDirs(moves, core),
     describeProducers: createDescribeProducers(core),
     inspectLog: createInspectLog(core),
     readForRepair: createReadForRepair(core),

@@ -7,6 +7,7 @@ import {
   ControllerDefinition,
   KafkaAnswer,
   type KafkaCall,
+  microseconds,
   newPhases,
 } from "@moldau/contracts";
 import {
@@ -29,7 +30,7 @@ import {
   ownFeatureRecords,
 } from "@moldau/metadata";
 import type { Service } from "@moldau/rpc";
-import { rateLimited } from "@moldau/telemetry";
+import { pausedMs, rateLimited } from "@moldau/telemetry";
 import { type Balancer, startBalancer } from "./balancer/start-balancer";
 import { tenantChanges } from "./change-tenants";
 import { workloadChanges } from "./change-workloads";
@@ -451,10 +452,13 @@ function controllerService(
   return {
     ...nodeServices({ queue, metadata, quorum, settings, sessions, rollCall, heartbeats, waiting, clock, log }),
     handle: replies.keep(KafkaAnswer, async (call: KafkaCall) => {
-      const arrivedMs = clock.monotonicMs();
+      const [arrivedMs, committedMs] = [clock.monotonicMs(), queue.committingMs];
       try {
         const answer = await handleCall(call, handling, quorum);
-        return { ...answer, phases: newPhases(clock.monotonicMs() - arrivedMs) };
+        const nowMs = clock.monotonicMs();
+        const stoodMs = pausedMs(telemetry.tracing.lastPause(nowMs), arrivedMs, nowMs);
+        const quorumUs = microseconds(queue.committingMs - committedMs - stoodMs);
+        return { ...answer, phases: { ...newPhases(nowMs - arrivedMs), quorumUs } };
       } catch (error) {
         rateLimited(log).error(
           { err: error, apiKey: call.apiKey, apiVersion: call.apiVersion },

@@ -29,7 +29,7 @@ import { whyNoStreamsGroups } from "./groups/streams-settings-of";
 import { startLag } from "./lag/start-lag";
 import { logGroupEvent } from "./groups/log-group-event";
 import { LOAD_BYTES_MAX, OwnedShards, type ShardsBase } from "./shards/owned-shards";
-import { RequestTiming } from "./shards/request-timing";
+import { RequestTiming, timed } from "./shards/request-timing";
 import type { ShardIdentity } from "./shards/shard-log";
 import { RebalanceHistory } from "./groups/rebalance-history";
 import { servedApis } from "./coordinator-apis";
@@ -271,8 +271,13 @@ function coordinatorService(
       timing.phases.totalUs = microseconds(clock.monotonicMs() - arrivedMs);
       return { body, phases: timing.phases };
     },
-    verifyTransaction: (request, { signal }) => verifyTransaction(request, { ...api, serves: serves() }, signal),
+    verifyTransaction: (request, { signal }) =>
+      timed(clock, (timing) => {
+        const transactions = api.transactions.timedBy(timing);
+        return verifyTransaction(request, { ...api, transactions, serves: serves() }, signal);
+      }),
     findTransactions: (request) => findTransactions(request, api.transactions.shards, () => api.image()),
-    writeMarkers: (request, { signal }) => writeMarkers(request, api, signal),
+    writeMarkers: (request, { signal }) =>
+      timed(clock, (timing) => writeMarkers(request, { ...api, shards: api.shards.timedBy(timing) }, signal)),
   };
 }

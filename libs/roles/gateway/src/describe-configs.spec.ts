@@ -127,6 +127,7 @@ function start(records: MetadataRecord[] = []) {
       lastHop: undefined,
       lastEndedHop: undefined,
       requestedWaitMs: 0,
+      throttleMs: 0,
       signal: new AbortController().signal,
       memory: { frameIsFree: () => undefined, lend: () => undefined, acceptsFileRanges: false },
       channel: { mute: () => undefined },

@@ -1,4 +1,4 @@
-import { formatAddress } from "@moldau/base";
+import { KafkaError, formatAddress } from "@moldau/base";
 import {
   advertisedEndpoints,
   interBrokerListenerOf,
@@ -43,6 +43,7 @@ import { ClusterQuotas } from "./quotas/cluster-quotas";
 import { RequestMetrics } from "./requests/request-metrics";
 import { handleApiVersions, pipelineOf } from "./requests/served-apis";
 import { TenantConnections, type TenantSession } from "./tenants/tenant-connections";
+import { recordRejected } from "./requests/rejected-requests";
 
 /** How long requests may take to finish when the role stops. */
 const stopGraceMs = 1_500;
@@ -115,6 +116,11 @@ async function startGateway(context: RoleContext<"gateway">, options: GatewayOpt
     // The inter-broker listener has its own limit on connections. Source: ConnectionQuotas.protectedListener.
     isExempt: (label) => listeners.size > 1 && label === interBrokerListenerOf(config),
     closed: (connection, reason, endedBy) => {
+      if (endedBy === "not_kafka") {
+        // Only its length can make a frame unreadable, unless the client does not speak Kafka's protocol at all.
+        const errorCode = connection.bytesIn > 0 ? KafkaError.MESSAGE_TOO_LARGE : KafkaError.INVALID_REQUEST;
+        recordRejected(gateway, connection.data, { errorCode, message: reason });
+      }
       gateway.clients.table.disconnected(connection.data.client, context.clock.monotonicMs());
       gateway.clientMetrics?.disconnected(connection.data.client);
       gateway.redirects?.disconnected(connection.data.client);

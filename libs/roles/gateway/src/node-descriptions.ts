@@ -2,6 +2,7 @@ import type { NodeId } from "@moldau/base";
 import type { DescribeNodeReply } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import { type Call, callContext } from "./requests/call";
+import { waitForNode } from "./requests/waits";
 
 /** How long a node may take to return its configuration. */
 const timeoutMs = 5_000;
@@ -39,5 +40,6 @@ export async function isKnownNode(nodeId: NodeId, context: RoleContext<"gateway"
 
 /** Asks a node for its static configuration and its logger levels. */
 export function describeNode(nodeId: NodeId, call: Call, context: RoleContext<"gateway">): Promise<DescribeNodeReply> {
-  return context.peers.node(nodeId).describe({}, callContext(call, { context }, timeoutMs));
+  const replying = context.peers.node(nodeId).describe({}, callContext(call, { context }, timeoutMs));
+  return waitForNode(call, context, nodeId, replying);
 }

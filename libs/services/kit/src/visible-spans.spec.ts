@@ -1,14 +1,14 @@
 import type { Attributes } from "@moldau/telemetry";
 import { visibleSpans } from "./visible-spans";
 
-/** May describe every name without "secret" in it. */
+/** May describe the cluster, the topic sales and the group billing. Asking about another name would count as its failure. */
 const user: Parameters<typeof visibleSpans>[1] = {
-  authorizedOperations: (names = []) =>
-    Promise.resolve({
-      cluster: ["describe"],
-      topics: new Map(names.map((name) => [name, name.includes("secret") ? [] : ["describe"]])),
-    }),
-  describeGroups: ([id]) => (id!.includes("secret") ? Promise.reject(new Error("denied")) : Promise.resolve([])),
+  authorizedOperations(names) {
+    expect(names).toEqual([]);
+    return Promise.resolve({ cluster: ["describe"], topics: new Map() });
+  },
+  listTopics: () => Promise.resolve([{ name: "sales", internal: false, partitions: 1 }]),
+  listGroups: () => Promise.resolve([{ groupId: "billing", protocolType: "", state: "", type: "", coordinator: 1 }]),
 };
 
 function span(attributes: Attributes, rest: { name?: string; error?: string } = {}) {
@@ -45,4 +45,19 @@ it("shows who has sent a request only to administrators", async () => {
 it("leaves a trace whole if the user may describe all of it", async () => {
   const spans = [open, span({ "messaging.client.id": "till", "moldau.sql.query": "Q", "moldau.acl.topics": "sales" })];
   expect(await visibleSpans(spans, user)).toEqual(spans);
+});
+
+it("shows a user without Describe on the cluster only the failures of its own topics, and no tenant", async () => {
+  const failed = (traceId: string, attributes: Attributes) => ({
+    ...span({ "moldau.cause": "error", ...attributes }),
+    traceId,
+  });
+  const spans = [
+    failed("own", { ...open.attributes, "moldau.tenant": "bill" }),
+    failed("other", { "messaging.destination.name": "secret" }),
+    failed("nameless", {}),
+  ];
+  const authorizedOperations = () => Promise.resolve({ cluster: [], topics: new Map() });
+  expect(await visibleSpans(spans, { ...user, authorizedOperations })).toEqual([failed("own", open.attributes)]);
+  expect(await visibleSpans(spans, user)).toHaveLength(3);
 });

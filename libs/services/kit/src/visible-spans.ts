@@ -1,4 +1,5 @@
-// Removes the names that a user may not describe from spans. The steps and their times stay.
+// Removes the names that a user may not describe from spans. The steps and their times stay, except those of other
+// applications' slow and failed requests.
 import type { Admin } from "@moldau/client";
 import type { FinishedSpan } from "@moldau/telemetry";
 
@@ -14,16 +15,19 @@ const OF_WORKLOAD = ["moldau.sql.query", "moldau.connect.connector", "server.add
 /** Gateways of release 0.7 also set the second. */
 const CLIENT_IDS = ["messaging.client.id", "messaging.client_id"];
 /** Who has sent a request, and from where. The permission for its topic does not extend to these. */
-const OF_CALLER = ["user.name", "client.address", "client.port", "messaging.kafka.transactional.id"];
+const OF_CALLER = ["user.name", "client.address", "client.port", "messaging.kafka.transactional.id", "moldau.tenant"];
+/** Set on a request that was slow or has failed. */
+const CAUSE = "moldau.cause";
 const ERROR_WITHOUT_NAMES = /^(?:[A-Z_]+|HTTP \d+)$/;
 const HIDDEN = "(hidden)";
 
 type Span = Pick<FinishedSpan, "traceId" | "name" | "attributes"> & { error?: string | undefined };
-type User = Pick<Admin, "authorizedOperations" | "describeGroups">;
+type User = Pick<Admin, "authorizedOperations" | "listTopics" | "listGroups">;
 
 interface Permissions {
   /** Whether the user may alter the cluster, and therefore its ACLs. */
   readonly isAdministrator: boolean;
+  readonly describesCluster: boolean;
   topic(name: string): boolean;
   group(id: string): boolean;
 }
@@ -36,7 +40,12 @@ export async function visibleSpans<S extends Span>(spans: readonly S[], user: Us
   // A trace is restricted if any of its spans has a hidden name.
   const restricted = new Set(spans.filter((_, i) => hiddenKeys[i]!.length > 0).map(({ traceId }) => traceId));
   const withTopic = new Set(spans.filter((span) => topicsOf(span).length > 0).map(({ traceId }) => traceId));
-  return spans.map((whole, i) => {
+  // Without Describe on the cluster, a user sees the slow and failed requests only of its own topics and groups.
+  const isOwn = (span: Span) => !restricted.has(span.traceId) && topicsOf(span).length + groupsOf(span).length > 0;
+  const troubled = may.describesCluster ? [] : spans.filter((span) => CAUSE in span.attributes);
+  const foreign = new Set(troubled.filter((span) => !isOwn(span)).map(({ traceId }) => traceId));
+  return spans.flatMap((whole, i): S | [] => {
+    if (foreign.has(whole.traceId)) return [];
     const span = may.isAdministrator ? whole : without(whole, OF_CALLER);
     const { traceId, name, attributes, error } = span;
     // Client ids and error messages often contain the name of a group, a query or a topic.
@@ -67,16 +76,25 @@ function hiddenKeysOf(span: Span, may: Permissions): string[] {
   return hidden.filter((key) => key in span.attributes);
 }
 
+/** Asks for lists, because a request for a name that the user may not describe would be logged, and listed, as its failure. */
 async function permissionsFor(spans: readonly Span[], user: User): Promise<Permissions> {
-  const names = new Set([...spans.flatMap(topicsOf), ...spans.flatMap(guardsOf)]);
-  const { cluster, topics } = await user.authorizedOperations([...names]);
-  const groups = new Set(spans.flatMap(groupsOf));
-  // A group whose coordinator is unavailable is hidden too, since traces are most useful during an outage.
-  await Promise.all([...groups].map((id) => user.describeGroups([id]).catch(() => groups.delete(id))));
+  const { cluster } = await user.authorizedOperations([]);
+  if (cluster.includes("alter"))
+    return { isAdministrator: true, describesCluster: true, topic: () => true, group: () => true };
+  const [topics, groups] = await Promise.all([
+    user.listTopics(),
+    // While a coordinator is unavailable the groups are hidden, since traces are most useful during an outage.
+    spans.some((span) => groupsOf(span).length > 0) ? user.listGroups().catch(() => []) : [],
+  ]);
+  const [topicNames, groupIds] = [
+    new Set(topics.map(({ name }) => name)),
+    new Set(groups.map(({ groupId }) => groupId)),
+  ];
   return {
-    isAdministrator: cluster.includes("alter"),
-    topic: (name) => topics.get(name)?.includes("describe") === true,
-    group: (id) => groups.has(id),
+    isAdministrator: false,
+    describesCluster: cluster.includes("describe"),
+    topic: (name) => topicNames.has(name),
+    group: (id) => groupIds.has(id),
   };
 }
 

@@ -9,12 +9,15 @@ export type RequestCause =
   | "quota"
   | "shard_load"
   | "election"
+  | "quorum"
+  | "mirror"
   | "client"
   | "blocked_gateway"
   | "gateway"
   | "broker"
   | "coordinator"
   | "controller"
+  | "unavailable"
   | "error";
 
 /** The recent slow or failed requests that have one cause. */
@@ -22,8 +25,10 @@ export interface SlowGroup {
   cause: RequestCause;
   /** The node that is responsible; null if none is known. */
   nodeId: number | null;
-  /** Kafka's name of the error, if the cause is `error`. */
+  /** Kafka's name of the error, if the cause is `error` or `unavailable`. */
   error: string | null;
+  /** The host of the responsible node, if that is the gateway. Its id may mean nothing once it has stopped. */
+  host: string | null;
   /** The cause in words, such as `waited for follower 3`. */
   text: string;
   requests: number;
@@ -36,6 +41,7 @@ export interface SlowGroup {
   clients: string[];
   topics: string[];
   groups: string[];
+  transactionalIds: string[];
   /** The trace with the longest delay. */
   traceId: string;
 }

@@ -22,5 +22,7 @@ export function newPhases(totalMs = 0): Phases {
     peerId: 0,
     append: undefined,
     downloadAgeUs: 0,
+    verification: undefined,
+    quorumUs: undefined,
   };
 }

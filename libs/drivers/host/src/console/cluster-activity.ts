@@ -27,6 +27,8 @@ export interface ClusterActivity {
   provideClients(source: ClientSource): void;
   /** The nodes of all roles, including controllers, which do not register. */
   nodes(): Promise<KnownNode[]>;
+  /** The node whose response, or lack of one, has ended the latest collection of reports or facts. */
+  readonly lastAwaitedId: NodeId | undefined;
   /** One for each process that responds. */
   reports(part: "clients"): Promise<ActivityReport[]>;
 }

@@ -33,6 +33,8 @@ interface Surroundings {
   peers: Pick<PeersOf<ClusterRole>, "node">;
   image: () => MetadataImage | undefined;
   nodes(): Promise<KnownNode[]>;
+  /** Called when a node has responded, or has failed to. */
+  onAwaited?(nodeId: NodeId): void;
   loadReport?(): Promise<ProcessReport>;
   busiestClients?(): Promise<GatewayClients[]>;
 }
@@ -160,6 +162,8 @@ export class ClusterFacts implements FactExchange {
       return (JSON.parse(report) as { pipeline: ProcessPart[] }).pipeline;
     } catch {
       return "no response";
+    } finally {
+      this.surroundings.onAwaited?.(nodeId);
     }
   }
 

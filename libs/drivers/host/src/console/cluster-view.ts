@@ -53,6 +53,7 @@ const SASL_SSL = 3;
 /** The cluster as one process sees it: the nodes, its own load, and the reports of the processes that it can ask. */
 export class ClusterView implements ClusterActivity {
   readonly facts: ClusterFacts;
+  lastAwaitedId: NodeId | undefined;
   private readonly history: LoadHistory;
   private readonly ownIds: NodeId[];
   private readonly clientSources: ClientSource[] = [];
@@ -74,6 +75,7 @@ export class ClusterView implements ClusterActivity {
       peers,
       image: () => this.image,
       nodes: () => this.nodes(),
+      onAwaited: (nodeId) => (this.lastAwaitedId = nodeId),
       loadReport: () => processReport("load", { nodeIds: ownIds, metrics, history }),
       busiestClients: () => this.ownClients(DEPOSITED_CLIENTS_MAX),
     });
@@ -163,6 +165,8 @@ export class ClusterView implements ClusterActivity {
         return [JSON.parse(report) as OwnReport];
       } catch {
         return [];
+      } finally {
+        this.lastAwaitedId = nodeId;
       }
     };
     const responses = (await Promise.all([this.ownReport(part), ...others.map(ask)])).flat();

@@ -22,6 +22,7 @@ import {
   type NodeId,
   type Uuid,
 } from "@moldau/base";
+import type { Phases } from "@moldau/contracts";
 import { type Effects, PartitionReplica, type ProducerSnapshotEntry } from "@moldau/partition";
 import type { PartitionLog } from "@moldau/segment-store";
 import { AppendQueue } from "./append-queue";
@@ -41,11 +42,28 @@ export interface Refusal {
   message: string;
 }
 
+/** A DeleteRecords request that waits until the low watermark has reached `offset`. */
+interface LogStartWait {
+  readonly offset: number;
+  /** The follower that was last seen to hold the low watermark back. */
+  awaitedId: NodeId;
+  done(error: KafkaErrorCode): void;
+}
+
+/** A leader's question to the coordinator of a transaction. Times are monotonic. */
+export interface TimedVerification {
+  readonly startMs: number;
+  /** Infinity until the coordinator's last reply. */
+  endMs: number;
+  coordinatorId: NodeId;
+  phases: Phases | undefined;
+}
+
 /** A batch that waits behind one whose transaction is being verified. */
 export interface QueuedBatch {
   producerEpoch: number;
-  /** Restarts the batch's append from the beginning. */
-  proceed(): void;
+  /** Restarts the batch's append from the beginning, after that verification. */
+  proceed(after: TimedVerification): void;
   refuse(refusal: Refusal): void;
 }
 
@@ -132,7 +150,7 @@ export class HostedPartition {
   /** The value of `replica.isConfirmingHighWatermark` at the last `settle`. Consumers' reads wait while it is true. */
   #isConfirming = false;
   /** Requests that wait for the low watermark to reach an offset. */
-  #startWaits: Set<{ offset: number; done: (error: KafkaErrorCode) => void }> | undefined;
+  #startWaits: Set<LogStartWait> | undefined;
   readonly #appendWaits = new InFlightMap<number, AppendWaiter>();
   /** Replaced on each change, so that a listener can remove itself during a loop. */
   #streams = NO_STREAMS;
@@ -221,11 +239,9 @@ export class HostedPartition {
     return this.#appendWaits.size;
   }
 
-  /** Calls `done` when no in-sync replica has records below `offset`. Returns a function that cancels the wait. */
-  onLowWatermark(offset: number, done: (error: KafkaErrorCode) => void): () => void {
-    const wait = { offset, done };
+  /** Registers a wait, which `noteLogStarts` completes. Returns a function that cancels it. */
+  onLowWatermark(wait: LogStartWait): () => void {
     (this.#startWaits ??= new Set()).add(wait);
-    this.noteLogStarts();
     return () => this.#startWaits?.delete(wait);
   }
 
@@ -233,9 +249,14 @@ export class HostedPartition {
   noteLogStarts(): void {
     if (!this.#startWaits || this.#startWaits.size === 0) return;
     const error = this.replica.checkLeader(-1);
-    const { lowWatermark } = this.replica;
+    const { lowWatermark, state, isr } = this.replica;
     for (const wait of this.#startWaits) {
-      if (error === KafkaError.NONE && lowWatermark < wait.offset) continue;
+      if (error === KafkaError.NONE && lowWatermark < wait.offset) {
+        const isBehind = (id: NodeId) =>
+          state.role === "leader" && state.followers.get(id)?.logStartOffset === lowWatermark;
+        wait.awaitedId = isr.values().find(isBehind) ?? NO_NODE;
+        continue;
+      }
       this.#startWaits.delete(wait);
       wait.done(error);
     }

@@ -182,6 +182,13 @@ class AppendCall implements AppendOwner {
       if (each.writtenMs <= validateMs) earlierWritesMs += each.writtenMs - each.writeMs;
     phases.queueUs = microseconds(validateMs - this.#begunMs - earlierWritesMs);
     phases.validateUs = microseconds(writeMs - validateMs);
+    if (last.verified !== undefined) {
+      const { startMs, endMs, coordinatorId, phases: ofCoordinator } = last.verified;
+      const [fromMs, toMs] = [Math.max(startMs, validateMs), Math.min(endMs, writeMs)];
+      const totalUs = microseconds(toMs - fromMs - pausedMs(tracing.lastPause(nowMs), fromMs, toMs));
+      phases.verification = { totalUs, coordinatorId, phases: ofCoordinator };
+      phases.validateUs -= totalUs;
+    }
     phases.diskUs = microseconds(writtenMs - writeMs + Math.min(earlierWritesMs, validateMs - this.#begunMs));
     // While this process stood still, it could not have read an acknowledgement.
     const waitedUs = microseconds(nowMs - writtenMs - pausedMs(tracing.lastPause(nowMs), writtenMs, nowMs));

@@ -5,7 +5,7 @@ import type { AppendCandidate } from "@moldau/partition";
 import { type BatchHeader, type ControlMarker, isControl, patchBatch, readControlMarker } from "@moldau/record-batch";
 import type { BrokerCore } from "../broker-core";
 import { localAppendOutcome } from "../mirroring/local-access";
-import type { AppendWaiter, HostedPartition } from "../partitions/hosted-partition";
+import type { AppendWaiter, HostedPartition, TimedVerification } from "../partitions/hosted-partition";
 import { reportWritten } from "../partitions/report-written";
 import type { TopicSettings } from "../partitions/topic-settings";
 import { PushedBatch } from "../replication/stream/pushed-batch";
@@ -64,6 +64,8 @@ export abstract class BatchAppend implements AppendWaiter {
   writtenMs = Infinity;
   /** The replica for which the append has waited longest; NO_NODE if that is unknown. */
   awaitedId: NodeId = NO_NODE;
+  /** The verification of its transaction, if the append has waited for one. */
+  verified: TimedVerification | undefined;
   /** -1 unless the topic has LogAppendTime. */
   protected logAppendTimeMs = -1;
 
@@ -212,12 +214,12 @@ export function appendOwnBatch(
   hosted: HostedPartition,
   batch: OwnBatch,
   timeoutMs: number,
-): Promise<{ error: KafkaErrorCode; baseOffset: number }> {
+): Promise<{ error: KafkaErrorCode; baseOffset: number; awaitedId: NodeId }> {
   return new Promise((resolve) => {
     const timer = core.timers.after(timeoutMs, () => append.timeOut());
-    const append = new OwnAppend(core, (error, baseOffset) => {
+    const append: OwnAppend = new OwnAppend(core, (error, baseOffset) => {
       timer.cancel();
-      resolve({ error, baseOffset });
+      resolve({ error, baseOffset, awaitedId: append.awaitedId });
     });
     append.write(hosted, { leaderEpoch: -1, acks: -1, internal: true, nowMs: core.clock.nowMs(), ...batch });
   });

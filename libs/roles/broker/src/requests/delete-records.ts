@@ -1,9 +1,10 @@
-import { KafkaError } from "@moldau/base";
+import { KafkaError, type KafkaErrorCode, NO_NODE } from "@moldau/base";
 import type { DeleteRecordsPartition, DeleteRecordsReply, DeleteRecordsRequest } from "@moldau/contracts";
 import { mapInTurns, within } from "@moldau/host";
 import { isInternalTopic, isReadOnly } from "@moldau/metadata";
 import { StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
+import { CallTiming } from "./call-timing";
 
 /**
  * Moves log start offsets up (KIP-107); -1 means the high watermark. Responds when the in-sync followers, which get the new
@@ -11,9 +12,10 @@ import type { BrokerCore } from "../broker-core";
  */
 export function createDeleteRecords(core: BrokerCore): (request: DeleteRecordsRequest) => Promise<DeleteRecordsReply> {
   return async (request) => {
-    await core.partitions.whenReady(request.partitions);
-    const deleteAsked = (asked: DeleteRecordsPartition) => deleteOne(core, asked, request);
-    return { partitions: await mapInTurns(core.clock, request.partitions, deleteAsked) };
+    const timing = new CallTiming(core);
+    await timing.during("queueUs", core.partitions.whenReady(request.partitions));
+    const deleteAsked = (asked: DeleteRecordsPartition) => deleteOne(core, asked, request, timing);
+    return { partitions: await mapInTurns(core.clock, request.partitions, deleteAsked), phases: timing.phases() };
   };
 }
 
@@ -21,6 +23,7 @@ async function deleteOne(
   core: BrokerCore,
   asked: DeleteRecordsPartition,
   { timeoutMs, internal }: DeleteRecordsRequest,
+  timing: CallTiming,
 ) {
   const { topicId, partition } = asked;
   const resultOf = (errorCode: number, lowWatermark = -1) => ({ topicId, partition, errorCode, lowWatermark });
@@ -40,13 +43,13 @@ async function deleteOne(
       () => replica.checkLeader(-1),
       () => replica.checkLeader(-1) || KafkaError.KAFKA_STORAGE_ERROR,
     );
-    const outcome = await within(timeoutMs, raised, KafkaError.REQUEST_TIMED_OUT);
+    const outcome = await within(timeoutMs, timing.during("downloadUs", raised), KafkaError.REQUEST_TIMED_OUT);
     if (outcome !== KafkaError.NONE) return resultOf(outcome);
   }
   // In a tiered partition, the replicas' low watermark is that of their local logs.
   const lowWatermark = () => Math.min(replica.lowWatermark, hosted.logStartOffset);
   try {
-    await hosted.log.advanceLogStartOffset(offset);
+    await timing.during("diskUs", hosted.log.advanceLogStartOffset(offset));
   } catch (failure) {
     if (!(failure instanceof StorageError)) throw failure;
     return resultOf(failure.code);
@@ -54,14 +57,17 @@ async function deleteOne(
   replica.onLogStartOffset(hosted.log.logStartOffset);
   hosted.settle();
   if (replica.lowWatermark >= offset) return resultOf(KafkaError.NONE, lowWatermark());
+  const startMs = core.clock.monotonicMs();
   return new Promise<ReturnType<typeof resultOf>>((resolve) => {
-    const timer = core.timers.after(timeoutMs, () => {
-      cancel();
-      resolve(resultOf(KafkaError.REQUEST_TIMED_OUT));
-    });
-    const cancel = hosted.onLowWatermark(offset, (error) => {
+    const done = (error: KafkaErrorCode): void => {
       timer.cancel();
+      cancel();
+      timing.noteReplica(wait.awaitedId, startMs);
       resolve(resultOf(error, error === KafkaError.NONE ? lowWatermark() : -1));
-    });
+    };
+    const wait = { offset, awaitedId: NO_NODE, done };
+    const timer = core.timers.after(timeoutMs, () => done(KafkaError.REQUEST_TIMED_OUT));
+    const cancel = hosted.onLowWatermark(wait);
+    hosted.noteLogStarts();
   });
 }

@@ -2,18 +2,20 @@ import { KafkaError } from "@moldau/base";
 import type { DescribeLogDirsReply, DescribeLogDirsRequest, LogDir, LogDirReplica } from "@moldau/contracts";
 import { LoopTurn } from "@moldau/host";
 import type { BrokerCore } from "../broker-core";
+import { CallTiming } from "./call-timing";
 
 /** The log directories with their sizes, and the replicas that are in them or move there (KIP-113, KIP-827). */
 export function createDescribeLogDirs(
   core: BrokerCore,
 ): (request: DescribeLogDirsRequest) => Promise<DescribeLogDirsReply> {
   return async (request) => {
+    const timing = new CallTiming(core);
     const wanted = request.topicIds.length === 0 ? undefined : new Set(request.topicIds);
     const dirs = await Promise.all(
       core.store.directories().map(async ({ path, offline, isFull }): Promise<LogDir> => {
         const none = { path, totalBytes: -1, usableBytes: -1, replicas: [] };
         if (offline) return { ...none, errorCode: KafkaError.KAFKA_STORAGE_ERROR };
-        const space = await core.disk.space(path).catch(() => undefined);
+        const space = await timing.during("diskUs", core.disk.space(path)).catch(() => undefined);
         return {
           ...none,
           errorCode: KafkaError.NONE,
@@ -29,7 +31,7 @@ export function createDescribeLogDirs(
       const dir = byPath.get(path);
       return dir?.errorCode === KafkaError.NONE ? dir.replicas : undefined;
     };
-    await whenNoneIsReplaced(core);
+    await timing.during("queueUs", whenNoneIsReplaced(core));
     const turn = new LoopTurn(core.clock);
     for (const hosted of core.partitions.all()) {
       const { topicId, topic, partition, log, replica } = hosted;
@@ -70,7 +72,7 @@ export function createDescribeLogDirs(
         isFuture: true,
       });
     }
-    return { dirs };
+    return { dirs, phases: timing.phases() };
   };
 }
 

@@ -2,13 +2,15 @@ import { KafkaError } from "@moldau/base";
 import type { DescribeProducersReply, DescribeProducersRequest } from "@moldau/contracts";
 import { mapInTurns } from "@moldau/host";
 import type { BrokerCore } from "../broker-core";
+import { CallTiming } from "./call-timing";
 
 /** The idempotent and transactional producers that a partition knows (KIP-664). */
 export function createDescribeProducers(
   core: BrokerCore,
 ): (request: DescribeProducersRequest) => Promise<DescribeProducersReply> {
   return async (request) => {
-    await core.partitions.whenReady(request.partitions);
+    const timing = new CallTiming(core);
+    await timing.during("queueUs", core.partitions.whenReady(request.partitions));
     return {
       partitions: await mapInTurns(core.clock, request.partitions, (asked) => {
         const { topicId, partition } = asked;
@@ -25,6 +27,7 @@ export function createDescribeProducers(
         }));
         return { topicId, partition, errorCode, producers };
       }),
+      phases: timing.phases(),
     };
   };
 }

@@ -4,11 +4,13 @@ import { mapInTurns } from "@moldau/host";
 import { endOfEpoch } from "@moldau/tiering";
 import type { BrokerCore } from "../broker-core";
 import { endOfEpochIn } from "../mirroring/local-access";
+import { CallTiming } from "./call-timing";
 
 /** OffsetForLeaderEpoch: the end offset of the largest epoch that is not above the requested one (KIP-101, KIP-279). */
 export function createEpochEnds(core: BrokerCore): (request: EpochEndsRequest) => Promise<EpochEndsReply> {
   return async (request) => {
-    await core.partitions.whenReady(request.partitions);
+    const timing = new CallTiming(core);
+    await timing.during("queueUs", core.partitions.whenReady(request.partitions));
     return {
       partitions: await mapInTurns(core.clock, request.partitions, (asked) => {
         const { topicId, partition } = asked;
@@ -22,6 +24,7 @@ export function createEpochEnds(core: BrokerCore): (request: EpochEndsRequest) =
           (manifest && endOfEpoch(manifest, asked.leaderEpoch)) ?? endOfEpochIn(hosted, asked.leaderEpoch);
         return { topicId, partition, errorCode, leaderEpoch: epoch, endOffset };
       }),
+      phases: timing.phases(),
     };
   };
 }

@@ -7,6 +7,7 @@ import type { ReaderKind } from "@moldau/partition";
 import { type PartitionLog, StorageError } from "@moldau/segment-store";
 import type { BrokerCore } from "../broker-core";
 import { RemoteOffsets } from "../tiering/remote-offsets";
+import { CallTiming } from "./call-timing";
 import { noteEnd, writtenAtMs } from "./write-times";
 
 /** Kafka's special timestamps. */
@@ -27,11 +28,24 @@ type Lookup = Pick<OffsetsRequest, "replicaId" | "isolationLevel" | "notesEnds">
 /** Offsets by timestamp or special timestamp (KIP-79). If there is none, the response is offset -1 without an error. */
 export function createListOffsets(core: BrokerCore): (request: OffsetsRequest) => Promise<OffsetsReply> {
   return async (request) => {
-    await core.partitions.whenReady(request.partitions);
-    return {
-      partitions: await mapInTurns(core.clock, request.partitions, (asked) => listOffset(core, request, asked)),
-    };
+    const timing = new CallTiming(core);
+    await timing.during("queueUs", core.partitions.whenReady(request.partitions));
+    const partitions = await mapInTurns(core.clock, request.partitions, (asked) => {
+      const listed = listOffset(core, request, asked);
+      const phase = phaseOf(core, asked);
+      return phase === undefined ? listed : timing.during(phase, listed);
+    });
+    return { partitions, phases: timing.phases() };
   };
+}
+
+/** What a lookup waits for. A search in a tiered partition begins in the bucket, once local segments have been deleted. */
+function phaseOf(core: BrokerCore, { topicId, partition, timestamp }: OffsetsPartition) {
+  const hosted = core.partitions.get(topicId, partition);
+  if (hosted === undefined || timestamp === LATEST || timestamp === EARLIEST_LOCAL) return undefined;
+  const needsManifest = timestamp === LATEST_TIERED || timestamp === EARLIEST_PENDING_UPLOAD;
+  if (hosted.settings.tier.isTiered && (needsManifest || hosted.log.logStartOffset > 0)) return "downloadUs";
+  return timestamp >= 0 || timestamp === MAX_TIMESTAMP ? "diskUs" : undefined;
 }
 
 /** Looks up one partition that is open. */

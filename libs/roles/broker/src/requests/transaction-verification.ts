@@ -1,7 +1,8 @@
-import { KafkaError, shardOf, type KafkaErrorCode } from "@moldau/base";
-import type { TopicPartitionRef } from "@moldau/contracts";
+import { KafkaError, shardOf, type KafkaErrorCode, type NodeId } from "@moldau/base";
+import type { TopicPartitionRef, VerifyTransactionReply } from "@moldau/contracts";
 import type { RoleContext } from "@moldau/host";
 import { TRANSACTION_STATE_TOPIC } from "@moldau/metadata";
+import type { TimedVerification } from "../partitions/hosted-partition";
 import type { TimerWheel } from "../timer-wheel";
 
 const ENABLE = "transaction.partition.verification.enable";
@@ -23,7 +24,7 @@ export interface VerifiedTransaction {
 
 interface VerificationRequest {
   transaction: VerifiedTransaction;
-  asked: { partition: TopicPartitionRef; answer: (error: KafkaErrorCode) => void }[];
+  asked: { partition: TopicPartitionRef; timed: TimedVerification; answer: (error: KafkaErrorCode) => void }[];
 }
 
 /** Whether writes of a client with that Produce version add partitions to its transaction. */
@@ -68,8 +69,12 @@ export class TransactionVerification {
     return true;
   }
 
-  /** Resolves with NONE if the transaction is open and includes the partition. Never rejects. */
-  ask(transaction: VerifiedTransaction, partition: TopicPartitionRef): Promise<KafkaErrorCode> {
+  /** Resolves with NONE if the transaction is open and includes the partition, and notes the coordinator's part in `timed`. Never rejects. */
+  ask(
+    transaction: VerifiedTransaction,
+    partition: TopicPartitionRef,
+    timed: TimedVerification,
+  ): Promise<KafkaErrorCode> {
     const { transactionalId, producerId, producerEpoch, add } = transaction;
     const key = `${producerId} ${producerEpoch} ${add} ${transactionalId}`;
     let request = this.#forming.get(key);
@@ -83,27 +88,33 @@ export class TransactionVerification {
       });
     }
     const { asked } = request;
-    return new Promise((answer) => asked.push({ partition, answer }));
+    return new Promise((answer) => asked.push({ partition, timed, answer }));
   }
 
   async #send({ transaction, asked }: VerificationRequest): Promise<void> {
     const partitions = asked.map(({ partition }) => partition);
-    const errors = await this.#verify(transaction, partitions).catch(() => undefined);
-    for (const { partition, answer } of asked) {
+    const ownerId = this.#ownerOf(transaction.transactionalId);
+    for (const { timed } of asked) timed.coordinatorId = ownerId;
+    const reply = await this.#verify(ownerId, transaction, partitions).catch(() => undefined);
+    for (const { partition, timed, answer } of asked) {
+      timed.phases = reply?.phases;
       const { topicId, partition: index } = partition;
-      const found = errors?.find((one) => one.topicId === topicId && one.partition === index);
+      const found = reply?.partitions.find((one) => one.topicId === topicId && one.partition === index);
       answer((found?.errorCode ?? KafkaError.NETWORK_EXCEPTION) as KafkaErrorCode);
     }
   }
 
-  async #verify(transaction: VerifiedTransaction, partitions: TopicPartitionRef[]) {
+  async #verify(
+    ownerId: NodeId,
+    transaction: VerifiedTransaction,
+    partitions: TopicPartitionRef[],
+  ): Promise<VerifyTransactionReply> {
     const { nodeId, peers } = this.#context;
-    const ownerId = this.#ownerOf(transaction.transactionalId);
     if (ownerId < 0) {
-      return partitions.map((one) => ({ ...one, errorCode: KafkaError.COORDINATOR_NOT_AVAILABLE }));
+      return { partitions: partitions.map((one) => ({ ...one, errorCode: KafkaError.COORDINATOR_NOT_AVAILABLE })) };
     }
     const call = { traceparent: "", deadlineMs: CALL_TIMEOUT_MS, callerNodeId: nodeId };
-    return (await peers.coordinator(ownerId).verifyTransaction({ ...transaction, partitions }, call)).partitions;
+    return peers.coordinator(ownerId).verifyTransaction({ ...transaction, partitions }, call);
   }
 
   #ownerOf(transactionalId: string): number {

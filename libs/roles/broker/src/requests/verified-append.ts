@@ -1,6 +1,6 @@
-import { KafkaError, kafkaErrorName, type KafkaErrorCode } from "@moldau/base";
+import { KafkaError, kafkaErrorName, type KafkaErrorCode, NO_NODE } from "@moldau/base";
 import type { BrokerCore } from "../broker-core";
-import type { QueuedBatch, HostedPartition, Refusal } from "../partitions/hosted-partition";
+import type { QueuedBatch, HostedPartition, Refusal, TimedVerification } from "../partitions/hosted-partition";
 import type { BatchAppend, ValidBatch } from "./batch-append";
 import { addsPartitions, errorForProducer } from "./transaction-verification";
 
@@ -43,15 +43,17 @@ export function appendVerified(
     const transaction = { transactionalId, producerId, producerEpoch, add: adds };
     const retryDeadlineMs = core.verification.retryDeadlineMs();
     let verification = first;
-    let error = await core.verification.ask(transaction, { topicId, partition });
+    const startMs = core.clock.monotonicMs();
+    const timed: TimedVerification = { startMs, endMs: Infinity, coordinatorId: NO_NODE, phases: undefined };
+    append.verified = timed;
+    const ask = () => core.verification.ask(transaction, { topicId, partition }, timed);
+    let error = await ask();
     while (error === KafkaError.CONCURRENT_TRANSACTIONS && adds && (await core.verification.pause(retryDeadlineMs))) {
       // The previous transaction's marker invalidates a verification that began before it, so a new one begins if it is needed.
       verification = begin() ?? NO_VERIFICATION;
-      error =
-        verification === NO_VERIFICATION
-          ? KafkaError.NONE
-          : await core.verification.ask(transaction, { topicId, partition });
+      error = verification === NO_VERIFICATION ? KafkaError.NONE : await ask();
     }
+    timed.endMs = core.clock.monotonicMs();
     verifying.delete(producerId);
     let refusal: Refusal | undefined;
     if (error !== KafkaError.NONE) refusal = notVerified(error, produceVersion);
@@ -60,11 +62,12 @@ export function appendVerified(
     else append.reject(refusal);
     for (const next of waiting) {
       if (refusal && next.producerEpoch === producerEpoch) next.refuse(refusal);
-      else next.proceed();
+      else next.proceed(timed);
     }
   };
-  const proceed = (): void => {
+  const proceed = (after?: TimedVerification): void => {
     if (append.isOver) return;
+    append.verified = after;
     const waiting = verifying.get(producerId);
     if (waiting) {
       waiting.push({ producerEpoch, proceed, refuse: (refusal) => append.reject(refusal) });

@@ -11,6 +11,7 @@ import { isInternalTopic } from "@moldau/metadata";
 import { buildControlBatch, readBatchHeader } from "@moldau/record-batch";
 import { appendOwnBatch } from "./batch-append";
 import type { BrokerCore } from "../broker-core";
+import { CallTiming } from "./call-timing";
 
 /** How many markers of one request are written at a time. */
 const AT_ONCE = 1_000;
@@ -22,11 +23,12 @@ const AT_ONCE = 1_000;
  */
 export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequest) => Promise<WriteMarkersReply> {
   return async ({ markers, timeoutMs }) => {
+    const timing = new CallTiming(core);
     const endMs = core.clock.monotonicMs() + timeoutMs;
     const results: PartitionResult[][] = markers.map(() => []);
     let batch: MarkerWrite[] = [];
     const write = async (): Promise<void> => {
-      for (const [i, result] of (await writeBatch(core, batch, endMs)).entries())
+      for (const [i, result] of (await writeBatch(core, batch, endMs, timing)).entries())
         results[batch[i]!.markerIndex]!.push(result);
       batch = [];
     };
@@ -38,7 +40,7 @@ export function createWriteMarkers(core: BrokerCore): (request: WriteMarkersRequ
       }
     }
     if (batch.length > 0) await write();
-    return { markers: results.map((partitions) => ({ partitions })) };
+    return { markers: results.map((partitions) => ({ partitions })), phases: timing.phases() };
   };
 }
 
@@ -62,13 +64,18 @@ interface MarkerWrite {
 }
 
 /** Markers of one partition are written in the order of the request. */
-async function writeBatch(core: BrokerCore, writes: readonly MarkerWrite[], endMs: number): Promise<PartitionResult[]> {
-  await core.partitions.whenReady(writes.map(({ asked }) => asked));
+async function writeBatch(
+  core: BrokerCore,
+  writes: readonly MarkerWrite[],
+  endMs: number,
+  timing: CallTiming,
+): Promise<PartitionResult[]> {
+  await timing.during("queueUs", core.partitions.whenReady(writes.map(({ asked }) => asked)));
   for (const { asked } of writes) {
     const log = core.partitions.get(asked.topicId, asked.partition)?.log;
-    if (log?.isQueueFull) await log.whenWritable();
+    if (log?.isQueueFull) await timing.during("backlogUs", log.whenWritable());
   }
-  return mapInTurns(core.clock, writes, (write) => writeOne(core, write, endMs));
+  return mapInTurns(core.clock, writes, (write) => writeOne(core, write, endMs, timing));
 }
 
 function templateOf({ producerId, producerEpoch, coordinatorEpoch, commit }: TransactionMarker, nowMs: number) {
@@ -80,6 +87,7 @@ function writeOne(
   core: BrokerCore,
   { asked, marker: { transactionVersion }, template }: MarkerWrite,
   endMs: number,
+  timing?: CallTiming,
 ): Promise<PartitionResult> | PartitionResult {
   const { topicId, partition } = asked;
   const resultOf = (errorCode: KafkaErrorCode): PartitionResult => ({ topicId, partition, errorCode });
@@ -87,10 +95,14 @@ function writeOne(
   if (!hosted) return resultOf(core.partitions.absence(asked));
   if (isInternalTopic(hosted.topic)) return resultOf(KafkaError.INVALID_TOPIC_EXCEPTION);
   if (hosted.isBusy) return resultOf(KafkaError.NOT_LEADER_OR_FOLLOWER);
-  const leftMs = endMs - core.clock.monotonicMs();
+  const startMs = core.clock.monotonicMs();
+  const leftMs = endMs - startMs;
   if (leftMs <= 0) return resultOf(KafkaError.REQUEST_TIMED_OUT);
   // Base offset and epoch are patched in place, so each partition needs a copy.
   const records = template.slice();
   const batch = { records, header: readBatchHeader(records, 0), ownerEpoch: -1, transactionVersion };
-  return appendOwnBatch(core, hosted, batch, leftMs).then(({ error }) => resultOf(error));
+  return appendOwnBatch(core, hosted, batch, leftMs).then(({ error, awaitedId }) => {
+    timing?.noteReplica(awaitedId, startMs);
+    return resultOf(error);
+  });
 }

@@ -85,8 +85,16 @@ export class ControllerQueue {
   private generation = 0;
   /** Time from a proposal to its commit, as a moving average of about sixteen; 0 before the first. Unit: ms. */
   commitLatencyMs = 0;
+  /** The sum of the earlier periods with proposals in flight, and the start of the current one. */
+  private committedMs = 0;
+  private inFlightSinceMs = 0;
 
   constructor(private readonly options: ControllerQueueOptions) {}
+
+  /** For how long, in all, proposals have been in flight. A caller has waited for the quorum while this has grown. */
+  get committingMs(): number {
+    return this.committedMs + (this.inFlight > 0 ? this.options.clock.monotonicMs() - this.inFlightSinceMs : 0);
+  }
 
   /**
    * Makes a decision after all earlier ones. Other work of the process can run between the steps of a long decision, but no other
@@ -112,6 +120,7 @@ export class ControllerQueue {
   /** Call this after each change of the leadership. Drops all uncommitted changes, and rejects all waiting decisions. */
   revert(): void {
     this.generation++;
+    this.committedMs = this.committingMs;
     this.inFlight = 0;
     this.held = false;
     this.ahead = undefined;
@@ -186,7 +195,7 @@ export class ControllerQueue {
     const proposed = quorum.propose(payload);
     this.ahead = delta.after;
     this.last = proposed;
-    this.inFlight++;
+    if (this.inFlight++ === 0) this.inFlightSinceMs = proposedMs;
     this.held = registers || historyIdOf(image) !== historyIdOf(delta.after);
     proposed.then(
       ({ index: offset }) => {
@@ -222,6 +231,7 @@ export class ControllerQueue {
   private leaveFlight(generation: number): void {
     if (this.generation !== generation) return;
     assert(this.inFlight > 0, "more proposals have ended than were made");
+    if (this.inFlight === 1) this.committedMs = this.committingMs;
     this.inFlight--;
     if (this.inFlight > 0) return;
     this.ahead = undefined;

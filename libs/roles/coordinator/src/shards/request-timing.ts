@@ -1,4 +1,4 @@
-import { NO_NODE } from "@moldau/base";
+import { type Clock, NO_NODE } from "@moldau/base";
 import { microseconds, newPhases, type Phases } from "@moldau/contracts";
 
 /** An append to a shard's log. Times are monotonic. */
@@ -9,6 +9,9 @@ export interface TimedAppend {
   leaderId: number | undefined;
   phases: Phases | undefined;
 }
+
+/** The leader that is writing a marker, and its reply once it has. */
+export type MarkerWrite = Pick<TimedAppend, "leaderId" | "phases">;
 
 /** What a shard knows when it responds to a call. Times are monotonic. */
 export interface ShardWaits {
@@ -48,4 +51,26 @@ export class RequestTiming {
     }
     phases.appendUs += microseconds(appendMs);
   }
+
+  /** Adds the wait for the markers of a transaction. `last` is the write of the marker that has taken longest. */
+  addMarkers(waitedMs: number, last: MarkerWrite): void {
+    const { phases } = this;
+    if (microseconds(waitedMs) > phases.appendUs) {
+      phases.peerId = last.leaderId ?? NO_NODE;
+      phases.append = last.phases;
+    }
+    phases.appendUs += microseconds(waitedMs);
+  }
+}
+
+/** Serves a call, and adds its phases to the reply. */
+export async function timed<R extends object>(
+  clock: Pick<Clock, "monotonicMs">,
+  serve: (timing: RequestTiming) => Promise<R>,
+): Promise<R & { phases: Phases }> {
+  const arrivedMs = clock.monotonicMs();
+  const timing = new RequestTiming();
+  const reply = await serve(timing);
+  timing.phases.totalUs = microseconds(clock.monotonicMs() - arrivedMs);
+  return Object.assign(reply, { phases: timing.phases });
 }

@@ -7,7 +7,7 @@ const repeat = { refused: KafkaError.CONCURRENT_TRANSACTIONS };
 function commitOne() {
   const commits = new AwaitedCommits();
   let finish!: (isWritten: boolean) => void;
-  void commits.track("t", new Promise((resolve) => (finish = resolve)));
+  void commits.track("t", new Promise((resolve) => (finish = resolve)), { leaderId: 2, phases: undefined });
   return { commits, finish, response: commits.commit("t", async () => success) };
 }
 

@@ -1,6 +1,7 @@
 import { KafkaError } from "@moldau/base";
 import { within } from "@moldau/host";
 import type { Answer } from "../shards/owned-shard";
+import type { MarkerWrite } from "../shards/request-timing";
 
 /**
  * How long a commit waits for its markers. This is below the request timeouts of clients, which then repeat the request until the
@@ -13,29 +14,34 @@ const MARKERS_WAIT_MS = 3_000;
  * knows a commit only from its markers, and would abort one that was acknowledged before them.
  */
 export class AwaitedCommits {
-  readonly #markers = new Map<string, Promise<boolean>>();
+  readonly #markers = new Map<string, { written: Promise<boolean>; last: MarkerWrite }>();
   readonly #requests = new Set<Promise<unknown>>();
   #isDraining = false;
 
   /** `written` resolves to false if another owner of the shard has to write the markers. */
-  async track(transactionalId: string, written: Promise<boolean>): Promise<void> {
-    this.#markers.set(transactionalId, written);
+  async track(transactionalId: string, written: Promise<boolean>, last: MarkerWrite): Promise<void> {
+    this.#markers.set(transactionalId, { written, last });
     await written;
-    if (this.#markers.get(transactionalId) === written) this.#markers.delete(transactionalId);
+    if (this.#markers.get(transactionalId)?.written === written) this.#markers.delete(transactionalId);
   }
 
-  /** The shard reports a decision in the same synchronous step as its response, so the markers are tracked when `decide` resolves. */
+  /**
+   * The shard reports a decision in the same synchronous step as its response, so the markers are tracked when `decide` resolves.
+   * `beginWait` returns a function that is called at the end of the wait for them.
+   */
   async commit<R extends { errorCode?: number }>(
     transactionalId: string,
     decide: () => Promise<Answer<R>>,
+    beginWait?: () => (last: MarkerWrite) => void,
   ): Promise<Answer<R>> {
     if (this.#isDraining) return { refused: KafkaError.COORDINATOR_NOT_AVAILABLE };
     const request = decide().then(async (response) => {
-      const written = this.#markers.get(transactionalId);
-      if (!written || "refused" in response || response.reply.errorCode !== KafkaError.NONE) return response;
-      return (await within(MARKERS_WAIT_MS, written, false))
-        ? response
-        : { refused: KafkaError.CONCURRENT_TRANSACTIONS };
+      const markers = this.#markers.get(transactionalId);
+      if (!markers || "refused" in response || response.reply.errorCode !== KafkaError.NONE) return response;
+      const endWait = beginWait?.();
+      const isWritten = await within(MARKERS_WAIT_MS, markers.written, false);
+      endWait?.(markers.last);
+      return isWritten ? response : { refused: KafkaError.CONCURRENT_TRANSACTIONS };
     });
     this.#requests.add(request);
     return request.finally(() => this.#requests.delete(request));

@@ -4,6 +4,7 @@ import { GROUP_METADATA_TOPIC, type MetadataImage } from "@moldau/metadata";
 import type { PeersOf } from "@moldau/rpc";
 import type { Logger } from "@moldau/telemetry";
 import type { ImageWatch } from "../image-watch";
+import type { MarkerWrite } from "../shards/request-timing";
 
 /** A transaction whose outcome is committed. Each of its partitions needs a marker. */
 export interface DecidedTransaction {
@@ -40,6 +41,9 @@ interface Job {
   /** Aborted when this node loses the shard; the next owner writes the markers. */
   readonly signal: AbortSignal;
   readonly done: () => void;
+  /** The leader of each partition whose marker is not settled yet. */
+  readonly nodes: Map<PendingMarker, NodeId>;
+  readonly last: MarkerWrite;
 }
 
 /**
@@ -92,12 +96,19 @@ export class MarkerSender {
     private readonly signal: AbortSignal,
   ) {}
 
-  /** Resolves when every partition has its marker, or when `signal` is aborted. */
-  async write(transaction: DecidedTransaction, signal: AbortSignal): Promise<void> {
+  /**
+   * Resolves when every partition has its marker, or when `signal` is aborted. Until then, `last` names a leader that has not
+   * responded; afterwards it has the last reply.
+   */
+  async write(
+    transaction: DecidedTransaction,
+    signal: AbortSignal,
+    last: MarkerWrite = { leaderId: undefined, phases: undefined },
+  ): Promise<void> {
     const { partitions } = transaction;
     if (partitions.length === 0 || signal.aborted) return;
     const { promise: written, resolve: done } = Promise.withResolvers<void>();
-    const job: Job = { transaction, left: partitions.length, signal, done };
+    const job: Job = { transaction, left: partitions.length, signal, done, nodes: new Map(), last };
     onAbort(signal, done);
     for (const [at, { topic, partition }] of partitions.entries()) {
       if (at > 0 && at % ROUTED_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
@@ -123,6 +134,7 @@ export class MarkerSender {
       this.queues.set(key, queue);
     }
     queue.waiting.push(marker);
+    if (!isCoordinator) marker.of.nodes.set(marker, (marker.of.last.leaderId = nodeId));
     if (!queue.underWay) {
       queue.underWay = true;
       // The request is deferred, so that it includes the markers that are added in the same event-loop iteration.
@@ -172,12 +184,15 @@ export class MarkerSender {
       for (const [, partitions] of sent) for (const { marker } of partitions) this.retryLater(marker, why);
       return;
     }
-    sent.forEach(([, partitions], job) => {
+    sent.forEach(([{ nodes, last }, partitions], job) => {
       partitions.forEach(({ marker }, index) => {
         const errorCode = reply.markers[job]?.partitions[index]?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR;
         if (settled.has(errorCode)) this.settle(marker);
         else this.retryLater(marker, kafkaErrorName(errorCode));
       });
+      if (queue.isCoordinator) return;
+      last.leaderId = nodes.values().next().value ?? queue.nodeId;
+      last.phases = last.leaderId === queue.nodeId ? reply.phases : undefined;
     });
   }
 
@@ -197,6 +212,7 @@ export class MarkerSender {
 
   private settle(marker: PendingMarker): void {
     assert(marker.of.left > 0, "more markers are settled than the transaction has partitions");
+    marker.of.nodes.delete(marker);
     if (--marker.of.left === 0) marker.of.done();
   }
 

@@ -10,7 +10,7 @@ import { AwaitedCommits } from "./awaited-commits";
 import { logTransactionEvent } from "./log-transaction-event";
 import { MarkerSender } from "./marker-sender";
 import type { Answer, Refusal } from "../shards/owned-shard";
-import type { RequestTiming } from "../shards/request-timing";
+import type { MarkerWrite, RequestTiming } from "../shards/request-timing";
 import { OwnedShards } from "../shards/owned-shards";
 import type { ShardIdentity } from "../shards/shard-log";
 import { transactionKind, type TransactionShards } from "./transaction-kind";
@@ -44,6 +44,7 @@ export class TransactionCoordinator {
   private readonly markers: MarkerSender;
   /** Transactions whose markers are being written. A shard that is loaded again reports them again. */
   private readonly ending = new Set<string>();
+  private readonly timing: RequestTiming | undefined = undefined;
 
   constructor(private readonly context: TransactionCoordinatorContext) {
     // Every marker that waits for a retry listens.
@@ -67,7 +68,7 @@ export class TransactionCoordinator {
 
   /** Returns a view for one request, as `OwnedShards.timedBy` does. */
   timedBy(timing: RequestTiming): this {
-    return Object.assign(Object.create(this) as this, { shards: this.shards.timedBy(timing) });
+    return Object.assign(Object.create(this) as this, { shards: this.shards.timedBy(timing), timing });
   }
 
   /** Makes a call that may need a new producer id. Few do, so an id is taken only if the shard asks for it. */
@@ -102,7 +103,11 @@ export class TransactionCoordinator {
     const { transactionalId, committed } = ask.body;
     const decide = () => this.askWithProducerId(transactionalId, "endTxn", ask, signal);
     const awaitsMarkers = committed && bucketClaimOf(this.context.image()) !== undefined;
-    return awaitsMarkers ? this.commits.commit(transactionalId, decide) : decide();
+    if (!awaitsMarkers) return decide();
+    return this.commits.commit(transactionalId, decide, () => {
+      const startMs = this.context.monotonicMs();
+      return (last) => this.timing?.addMarkers(this.context.monotonicMs() - startMs, last);
+    });
   }
 
   stop(): void {
@@ -132,10 +137,13 @@ export class TransactionCoordinator {
     const each = partitions.flatMap(({ topic, partitions: numbers }) =>
       numbers.map((partition) => ({ topic, partition })),
     );
-    const writing = this.markers.write({ ...event, coordinatorEpoch: shard.ownerEpoch, partitions: each }, signal);
+    const last: MarkerWrite = { leaderId: undefined, phases: undefined };
+    const decided = { ...event, coordinatorEpoch: shard.ownerEpoch, partitions: each };
+    const writing = this.markers.write(decided, signal, last);
     await this.commits.track(
       transactionalId,
       writing.then(() => !signal.aborted),
+      last,
     );
     const ask = { transactionalId, producerId, producerEpoch, decidedMs, partitions };
     for (let attempt = 0; !signal.aborted; attempt++) {

@@ -24,6 +24,7 @@ import { givesTopicIds } from "../requests/visible-error";
 import { AppendOrder } from "../routing/append-order";
 import { type Delivery, type PartitionAppend, PartitionAppends } from "../routing/partition-appends";
 import { type LeaderRoute, routeToLeader } from "../routing/routes";
+import { waitForMirror } from "../requests/waits";
 
 /** From this version on, the response names the new leader and its endpoint. */
 const LEADER_HINT_VERSION = 10;
@@ -101,7 +102,7 @@ class ProduceCall implements Delivery<ResponseFrame> {
     try {
       if (earlier !== undefined) await earlier;
       const held = gateway.mirrors.holdOf(this.#request);
-      if (held !== undefined) await held;
+      if (held !== undefined) await waitForMirror(call, gateway.context, held);
       const { image } = gateway;
       const turn = new LoopTurn(gateway.clock);
       this.#order.beginRequest();

@@ -79,7 +79,7 @@ export async function listOffsets(call: Call, gateway: Gateway): Promise<Respons
   const lookedUp = items.filter(({ refusal }) => refusal === undefined);
   const results = await perLeader(call, gateway, timeoutMs, {
     items: lookedUp,
-    ask: async (broker, asked, context) => {
+    ask: (broker, asked, context) => {
       const { replicaId, isolationLevel } = request;
       const partitions = asked.map(({ topicId, partition, currentLeaderEpoch, timestamp }) => ({
         topicId,
@@ -87,7 +87,7 @@ export async function listOffsets(call: Call, gateway: Gateway): Promise<Respons
         currentLeaderEpoch,
         timestamp,
       }));
-      return (await broker.listOffsets({ replicaId, isolationLevel, timeoutMs, partitions }, context)).partitions;
+      return broker.listOffsets({ replicaId, isolationLevel, timeoutMs, partitions }, context);
     },
     failed: ({ partition }, errorCode) => ({
       topicId: "",

@@ -37,6 +37,8 @@ import { createTopicOnce, ensureShardTopic } from "../internal-topics";
 import { offlineReplicas } from "../offline-replicas";
 import { type Substitutes, substitutesFor } from "../shared-addresses";
 import { clusterOperations, noOperations, topicOperations } from "../authorized-operations";
+import { waitForController } from "../requests/waits";
+import { noteFailure } from "../requests/request-trace";
 
 const { DESCRIBE, CREATE } = AclOperation;
 const authorizedFrom = 8;
@@ -110,7 +112,12 @@ export async function metadata(call: Call, gateway: Gateway): Promise<ResponseFr
       if (found === undefined) return topicWithError(KafkaError.UNKNOWN_TOPIC_ID, null, topicId);
       return mayDescribe(found.name) ? describe(found) : topicWithError(TOPIC_DENIED, null, topicId);
     }
-    if (!mayDescribe(name)) return { ...topicWithError(TOPIC_DENIED, name), isInternal: false };
+    if (!mayDescribe(name)) {
+      // Most clients get no further than this, so only here can the operator learn which topic they want.
+      noteFailure(call, TOPIC_DENIED, name);
+      if (image.topicsByName.has(name)) gateway.clients.table.countTopic(call, "fetch", name, 0, TOPIC_DENIED);
+      return { ...topicWithError(TOPIC_DENIED, name), isInternal: false };
+    }
     const creation = created?.get(name);
     if (creation === TOPIC_DENIED) return topicWithError(creation, name);
     // Kafka also returns the authorized operations of topics that do not exist.
@@ -245,10 +252,11 @@ async function autoCreate(
 
 async function createOne(call: Call, gateway: Gateway, name: string): Promise<number> {
   if (isInternalTopic(name) && name !== GROUP_METADATA_TOPIC) return KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
-  const errorCode =
+  const creating =
     name === GROUP_METADATA_TOPIC
-      ? await ensureShardTopic(gateway, name)
-      : await createTopicOnce(gateway, { name, ...ownTopicDefaults(gateway, name), configs: [] }, call);
+      ? ensureShardTopic(gateway, name)
+      : createTopicOnce(gateway, { name, ...ownTopicDefaults(gateway, name), configs: [] }, call);
+  const errorCode = await waitForController(call, gateway.context, creating);
   switch (errorCode) {
     case KafkaError.NONE:
     case KafkaError.TOPIC_ALREADY_EXISTS:

@@ -23,6 +23,7 @@ import { keepsAddresses } from "../handover/client-families";
 import { substitutesFor } from "../shared-addresses";
 import { routeToOwner } from "../routing/routes";
 import { respondInSlices } from "../slices";
+import { waitForController } from "../requests/waits";
 
 const batchVersion = 4;
 const GROUP_KEY = 0;
@@ -59,12 +60,13 @@ export async function findCoordinator(call: Call, gateway: Gateway): Promise<Res
   const isMissing = shardTopic !== undefined && !gateway.image.topicsByName.has(shardTopic);
   const keys = call.version < batchVersion ? [request.key] : request.coordinatorKeys;
   if (isMissing && keys.some((key) => mayFind(key) && isValidKey(request.keyType, key))) {
-    await ensureShardTopic(gateway, shardTopic);
+    await waitForController(call, gateway.context, ensureShardTopic(gateway, shardTopic));
   }
   const { image } = gateway;
   const endpoints = gateway.endpointsForClient(call);
   // After a gateway has left, librdkafka gets one error, without which it would keep its coordinator's old address.
   const isReset = shardTopic !== undefined && gateway.coordinatorResets.takes(call.client, request.keyType);
+  if (isReset) call.routineError = KafkaError.COORDINATOR_NOT_AVAILABLE;
   // Some clients cannot handle several brokers at one address. For them, one broker is named in place of the others there.
   const substitutes = substitutesFor(call, endpoints, gateway.policyOf(call.listener));
   const endpointOf = (ownerId: NodeId) => {

@@ -17,16 +17,14 @@ export async function deleteRecords(call: Call, gateway: Gateway): Promise<Respo
       topic.partitions.map(({ partitionIndex, offset }) => ({ topic: topic.name, partition: partitionIndex, offset })),
     ),
     needs: AclOperation.DELETE,
-    ask: async (broker, items, context) => {
-      const reply = await broker.deleteRecords(
+    ask: (broker, items, context) =>
+      broker.deleteRecords(
         {
           timeoutMs: request.timeoutMs,
           partitions: items.map(({ topicId, partition, offset }) => ({ topicId, partition, offset })),
         },
         context,
-      );
-      return reply.partitions;
-    },
+      ),
     refusal: (_item, leaderId) =>
       addressed === undefined || addressed === leaderId ? undefined : KafkaError.NOT_LEADER_OR_FOLLOWER,
     failed: (_item, errorCode) => ({ topicId: "", partition: -1, errorCode, lowWatermark: -1 }),

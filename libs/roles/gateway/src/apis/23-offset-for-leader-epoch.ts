@@ -17,8 +17,7 @@ export async function offsetForLeaderEpoch(call: Call, gateway: Gateway): Promis
   const results = await perLeader(call, gateway, timeoutMs, {
     items: request.topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, ...partition }))),
     ...(isReplica ? {} : { needs: AclOperation.DESCRIBE }),
-    ask: async (broker, partitions, context) =>
-      (await broker.epochEnds({ replicaId: -1, partitions }, context)).partitions,
+    ask: (broker, partitions, context) => broker.epochEnds({ replicaId: -1, partitions }, context),
     failed: ({ partition }, errorCode) => ({ topicId: "", partition, errorCode, leaderEpoch: -1, endOffset: -1 }),
   });
   let next = 0;

@@ -14,6 +14,7 @@ import { visibleError } from "../requests/visible-error";
 import { deadlineFor, unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { groupByNode, routeToLeader } from "../routing/routes";
+import { waitForRole } from "../requests/waits";
 
 const timeoutMs = 30_000;
 
@@ -48,10 +49,10 @@ export async function writeTxnMarkers(call: Call, gateway: Gateway): Promise<Res
   const forBrokers = routed.filter(({ topic }) => topic !== GROUP_METADATA_TOPIC);
   await Promise.all([
     ...[...groupByNode(forCoordinators, ({ nodeId }) => nodeId)].map(([nodeId, items]) =>
-      write(call, gateway, items, `coordinator ${nodeId}`, gateway.context.peers.coordinator(nodeId)),
+      write(call, gateway, items, "coordinator", nodeId),
     ),
     ...[...groupByNode(forBrokers, ({ nodeId }) => nodeId)].map(([nodeId, items]) =>
-      write(call, gateway, items, `broker ${nodeId}`, gateway.context.peers.broker(nodeId)),
+      write(call, gateway, items, "broker", nodeId),
     ),
   ]);
   return encodeResponse(call, writeWriteTxnMarkersResponse, {
@@ -84,29 +85,28 @@ function writerOf(
   return { topicId, nodeId, errorCode: nodeId < 0 ? KafkaError.COORDINATOR_NOT_AVAILABLE : KafkaError.NONE };
 }
 
-type MarkerWriter = Pick<ReturnType<Gateway["context"]["peers"]["broker"]>, "writeMarkers">;
-
 /** Sends the markers of one node, and stores each result in its item's `errorCode`. */
 async function write(
   call: Call,
   gateway: Gateway,
   items: readonly MarkerWrite[],
-  peer: string,
-  writer: MarkerWriter,
+  kind: "broker" | "coordinator",
+  nodeId: NodeId,
 ): Promise<void> {
   try {
-    const { markers } = await writer.writeMarkers(
+    const replying = gateway.context.peers[kind](nodeId).writeMarkers(
       {
         timeoutMs,
         markers: items.map(({ marker, topicId, partition }) => ({ ...marker, partitions: [{ topicId, partition }] })),
       },
       callContext(call, gateway, deadlineFor(timeoutMs)),
     );
+    const { markers } = await waitForRole(call, gateway.context, { kind, nodeId }, replying);
     items.forEach((item, at) => {
       item.errorCode = visibleError(call, markers[at]?.partitions[0]?.errorCode ?? KafkaError.UNKNOWN_SERVER_ERROR);
     });
   } catch (error) {
-    const trouble = unavailabilityOf(call, gateway, error, peer);
+    const trouble = unavailabilityOf(call, gateway, error, `${kind} ${nodeId}`);
     for (const item of items) {
       item.errorCode = trouble ? KafkaError.NOT_LEADER_OR_FOLLOWER : KafkaError.UNKNOWN_SERVER_ERROR;
     }

@@ -16,6 +16,7 @@ import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
 import { respondInSlices } from "../slices";
+import { waitForRole } from "../requests/waits";
 
 const timeoutMs = 30_000;
 /** The most replicas in one call, so that gateway and broker can do other work in between. */
@@ -42,7 +43,8 @@ export async function alterReplicaLogDirs(call: Call, gateway: Gateway): Promise
     try {
       if (failure === undefined) {
         const broker = gateway.context.peers.broker(nodeId);
-        ({ errorCodes } = await broker.alterReplicaLogDirs({ replicas: asked }, callContext(call, gateway, timeoutMs)));
+        const replying = broker.alterReplicaLogDirs({ replicas: asked }, callContext(call, gateway, timeoutMs));
+        ({ errorCodes } = await waitForRole(call, gateway.context, { kind: "broker", nodeId }, replying));
       }
     } catch (error) {
       const trouble = unavailabilityOf(call, gateway, error, `broker ${nodeId}`);

@@ -17,6 +17,7 @@ import { type ResponseFrame, encodeResponse, type Call, decode, callContext } fr
 import { CLUSTER_DENIED, mayUseCluster } from "../requests/authorization";
 import { unavailabilityOf } from "../routing/forward";
 import type { Gateway } from "../gateway";
+import { waitForRole } from "../requests/waits";
 
 const timeoutMs = 30_000;
 /** The length of an upload id is limited, because each partition remembers it. */
@@ -40,9 +41,10 @@ export async function describeLogDirs(call: Call, gateway: Gateway): Promise<Res
   }
   const wanted = request.topics === null ? undefined : partitionsById(image, request.topics);
   try {
-    const reply = await gateway.context.peers
+    const replying = gateway.context.peers
       .broker(nodeId)
       .describeLogDirs({ topicIds: [...(wanted?.keys() ?? [])], upload }, callContext(call, gateway, timeoutMs));
+    const reply = await waitForRole(call, gateway.context, { kind: "broker", nodeId }, replying);
     return encodeResponse(call, writeDescribeLogDirsResponse, {
       errorCode: 0,
       results: reply.dirs.map(({ errorCode, path, replicas, totalBytes, usableBytes, tieredGrowthBytesPerSecond }) => ({

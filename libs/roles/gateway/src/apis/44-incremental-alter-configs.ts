@@ -21,6 +21,7 @@ import { unavailabilityOf } from "../routing/forward";
 import { forwardConfigs } from "../routing/forward-configs";
 import type { Gateway } from "../gateway";
 import { isKnownNode } from "../node-descriptions";
+import { waitForNode } from "../requests/waits";
 
 const timeoutMs = 30_000;
 
@@ -83,9 +84,10 @@ async function alterLoggers(
     else changes.push({ name, level: value });
   }
   try {
-    const reply = await gateway.context.peers
+    const replying = gateway.context.peers
       .node(nodeId)
       .alterLoggers({ changes, validateOnly }, callContext(call, gateway, timeoutMs));
+    const reply = await waitForNode(call, gateway.context, nodeId, replying);
     return { errorCode: reply.errorCode, errorMessage: reply.errorCode === 0 ? null : reply.errorMessage };
   } catch (error) {
     if (!unavailabilityOf(call, gateway, error, `node ${nodeId}`)) {

@@ -30,6 +30,7 @@ import { visiblePipeline } from "../pipeline/visible-pipeline";
 import { handleTenantRequest } from "../tenants/tenant-requests";
 import { handleServiceReport, handleWorkloadRequest } from "../workloads/workload-requests";
 import { controllerNodeId } from "./03-metadata";
+import { waitForAllNodes } from "../requests/waits";
 
 const brokersEndpoint = 1;
 const controllersEndpoint = 2;
@@ -102,14 +103,14 @@ async function describePipeline(
   gateway: Gateway,
   { stages: wantsStages }: CallRequest<"pipeline">,
 ): Promise<Fields> {
-  const pipeline = await gateway.pipeline.examine();
+  const pipeline = await waitForAllNodes(call, gateway.context, Promise.resolve(gateway.pipeline.examine()));
   const { image, access } = gateway;
   const visible = pipeline && visiblePipeline(pipeline, image, { requester: call.requester, access, wantsStages });
   return { unknownTags: visible ? [responseTag("pipeline", visible)] : [] };
 }
 
 async function listClients(call: Call, gateway: Gateway, query: CallRequest<"clients">): Promise<Fields> {
-  const gathered = await gateway.clients.gather();
+  const gathered = await waitForAllNodes(call, gateway.context, Promise.resolve(gateway.clients.gather()));
   const list = gathered && selectClients(gathered, query, viewerOf(call.requester, gateway.access, gateway.image));
   return { unknownTags: list ? [responseTag("clients", list)] : [] };
 }

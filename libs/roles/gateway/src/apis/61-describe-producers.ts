@@ -16,7 +16,7 @@ export async function describeProducers(call: Call, gateway: Gateway): Promise<R
       topic.partitionIndexes.map((partition) => ({ topic: topic.name, partition })),
     ),
     needs: AclOperation.READ,
-    ask: async (broker, partitions, context) => (await broker.describeProducers({ partitions }, context)).partitions,
+    ask: (broker, partitions, context) => broker.describeProducers({ partitions }, context),
     failed: ({ topic, partition }, errorCode) => {
       const invalid = topicNameProblem(topic) !== undefined;
       const code = invalid ? KafkaError.INVALID_TOPIC_EXCEPTION : errorCode;

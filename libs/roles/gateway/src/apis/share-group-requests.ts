@@ -34,6 +34,7 @@ import { type Call, decode, encodeResponse, type ResponseFrame } from "../reques
 import { relayToOwner } from "../routing/forward";
 import { perOwner } from "../routing/per-owner";
 import { respondInSlices } from "../slices";
+import { waitForController } from "../requests/waits";
 
 type WriteError = (writer: Writer, response: { errorCode: number; errorMessage?: string }, version: number) => void;
 
@@ -122,5 +123,5 @@ async function toOwner(call: Call, gateway: Gateway, groupId: string, write: Wri
 async function ensureStateTopic(call: Call, gateway: Gateway, groupId: string): Promise<void> {
   if (gateway.image.topicsByName.has(SHARE_GROUP_STATE_TOPIC)) return;
   if (!gateway.access.allows(call.requester, AclOperation.DESCRIBE, GROUP, groupId, { quiet: true })) return;
-  await ensureShardTopic(gateway, SHARE_GROUP_STATE_TOPIC);
+  await waitForController(call, gateway.context, ensureShardTopic(gateway, SHARE_GROUP_STATE_TOPIC));
 }

@@ -8,6 +8,7 @@
 import { BoundedMap, KafkaError, kafkaErrorName } from "@moldau/base";
 import type { ClientDescription } from "@moldau/extensions";
 import { ApiKey, type ErrorCounts } from "@moldau/protocol";
+import { isFailure } from "../requests/failures";
 import { shortened } from "./shortened";
 import { RecentCounts } from "./recent-counts";
 
@@ -32,8 +33,11 @@ const MEMBER_APIS: ReadonlySet<number> = new Set([
   ApiKey.TxnOffsetCommit,
 ]);
 
-/** Steps of the group protocol, which do not mean that anything is wrong. */
-const ORDINARY_ERRORS: ReadonlySet<number> = new Set([KafkaError.MEMBER_ID_REQUIRED, KafkaError.REBALANCE_IN_PROGRESS]);
+/** A producer or consumer with a misspelt topic sends only Metadata requests, so their answer counts as its error. */
+function isClientsError(call: Request, errorCode: number): boolean {
+  const lacksTopic = call.apiKey === ApiKey.Metadata && errorCode === KafkaError.UNKNOWN_TOPIC_OR_PARTITION;
+  return lacksTopic || isFailure(call, errorCode);
+}
 
 export class KnownClient extends RecentCounts {
   connections = 0;
@@ -76,6 +80,7 @@ interface Request {
   readonly channel: { readonly mutedMs?: number };
   readonly startedMs: number;
   readonly errors?: ErrorCounts | undefined;
+  readonly routineError?: number;
   readonly groupId?: string | undefined;
 }
 
@@ -88,28 +93,30 @@ export class ClientTable {
   #topicCount = 0;
   #topicsSweptMs = -Infinity;
 
-  /** Counts a request that has ended at `nowMs`. */
-  count(call: Request, bytesIn: number, bytesOut: number, nowMs: number): void {
+  /** Counts a request that has ended at `nowMs`. Returns the throttle time since the connection's previous request, in ms. */
+  count(call: Request, bytesIn: number, bytesOut: number, nowMs: number): number {
     const known = this.#clientOf(call);
-    if (known === undefined) return;
+    if (known === undefined) return 0;
     const { client, errors, groupId } = call;
     known.advance(nowMs);
     known.requests++;
     known.bytesIn += bytesIn;
     known.bytesOut += bytesOut;
     const mutedMs = call.channel.mutedMs ?? 0;
-    if (mutedMs > 0) {
-      known.throttleMs += mutedMs - (client.countedMutedMs ?? 0);
+    const throttleMs = mutedMs > 0 ? mutedMs - (client.countedMutedMs ?? 0) : 0;
+    if (throttleMs > 0) {
+      known.throttleMs += throttleMs;
       client.countedMutedMs = mutedMs;
     }
     if (call.apiKey === ApiKey.ApiVersions) noteSoftware(known, client);
-    const errorCode = errors?.failed?.keys().find((code) => !ORDINARY_ERRORS.has(code));
+    const errorCode = errors?.failed?.keys().find((code) => isClientsError(call, code));
     if (errorCode !== undefined) {
       known.errors++;
       known.errorCode = errorCode;
       known.errorMs = nowMs;
     } else if (groupId !== undefined && MEMBER_APIS.has(call.apiKey))
       (known.groups ??= new BoundedMap(GROUPS_PER_CLIENT_MAX)).set(shortened(groupId), nowMs);
+    return throttleMs;
   }
 
   /** Counts the records of a partition, or its error. The topic must exist. */

@@ -2,22 +2,31 @@
 // to them with a request for metadata, or for its coordinator.
 import { KafkaError } from "@moldau/base";
 import {
+  ApiKey,
   readFetchRequest,
   readProduceRequest,
   writeFetchResponse,
   writeHeartbeatResponse,
   writeJoinGroupResponse,
   writeProduceResponse,
+  type Writer,
 } from "@moldau/protocol";
 import { type ResponseFrame, encodeResponse, type Call, decode } from "../requests/call";
 
 const { NOT_LEADER_OR_FOLLOWER, NOT_COORDINATOR } = KafkaError;
 
+/** These errors are no failures: the client continues at another gateway. */
+function redirection<T>(call: Call, write: (writer: Writer, message: T, version: number) => void, message: T) {
+  const isOfGroup = call.apiKey === ApiKey.Heartbeat || call.apiKey === ApiKey.JoinGroup;
+  call.routineError = isOfGroup ? NOT_COORDINATOR : NOT_LEADER_OR_FOLLOWER;
+  return encodeResponse(call, write, message);
+}
+
 /** Returns undefined for acks=0: the producer would not learn that its records were rejected. */
 export function redirectProduce(call: Call): ResponseFrame | undefined {
   const { acks, topicData } = decode(call, readProduceRequest);
   if (acks === 0) return undefined;
-  return encodeResponse(call, writeProduceResponse, {
+  return redirection(call, writeProduceResponse, {
     responses: topicData.map(({ name, topicId, partitionData }) => ({
       name,
       topicId,
@@ -34,8 +43,8 @@ export function redirectFetch(call: Call): ResponseFrame {
   const { sessionEpoch, topics } = decode(call, readFetchRequest);
   // An incremental fetch does not name its partitions. The consumer repeats it as a full one (KIP-227).
   if (sessionEpoch > 0)
-    return encodeResponse(call, writeFetchResponse, { errorCode: KafkaError.FETCH_SESSION_ID_NOT_FOUND });
-  return encodeResponse(call, writeFetchResponse, {
+    return redirection(call, writeFetchResponse, { errorCode: KafkaError.FETCH_SESSION_ID_NOT_FOUND });
+  return redirection(call, writeFetchResponse, {
     responses: topics.map(({ topic, topicId, partitions }) => ({
       topic,
       topicId,
@@ -50,9 +59,9 @@ export function redirectFetch(call: Call): ResponseFrame {
 }
 
 export function redirectHeartbeat(call: Call): ResponseFrame {
-  return encodeResponse(call, writeHeartbeatResponse, { errorCode: NOT_COORDINATOR });
+  return redirection(call, writeHeartbeatResponse, { errorCode: NOT_COORDINATOR });
 }
 
 export function redirectJoinGroup(call: Call): ResponseFrame {
-  return encodeResponse(call, writeJoinGroupResponse, { errorCode: NOT_COORDINATOR, generationId: -1 });
+  return redirection(call, writeJoinGroupResponse, { errorCode: NOT_COORDINATOR, generationId: -1 });
 }

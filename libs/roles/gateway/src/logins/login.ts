@@ -28,6 +28,7 @@ import { type Account, type Refused, refused, type SaslServer, type ServerStep }
 import { unsupportedApiVersions, type VersionsCall } from "../apis/18-api-versions";
 import { type ResponseFrame, encodeResponse, type ClientInformation, decode, type Request } from "../requests/call";
 import { CloseConnection } from "../requests/channel";
+import { shortened } from "../clients/shortened";
 
 /** The settings and services of a connection's listener. */
 export interface LoginRules {
@@ -152,20 +153,26 @@ export class Login {
     const apiKey = apiKeyOf(frame);
     switch (state.at) {
       case "new":
-        if (apiKey === ApiKey.ApiVersions) return this.handleApiVersions(readHeader(frame, this.rules), targetNode);
-        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules));
+        if (apiKey === ApiKey.ApiVersions) return this.handleApiVersions(this.readHeader(frame), targetNode);
+        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(this.readHeader(frame));
         throw this.unexpected(apiKey, "without authenticating");
       case "versions sent":
-        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules));
+        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(this.readHeader(frame));
         throw this.unexpected(apiKey, "without authenticating");
       case "exchanging":
-        if (apiKey === ApiKey.SaslAuthenticate) return this.takeToken(readHeader(frame, this.rules), state);
+        if (apiKey === ApiKey.SaslAuthenticate) return this.takeToken(this.readHeader(frame), state);
         throw this.unexpected(apiKey, "during authentication");
       case "authenticated":
-        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(readHeader(frame, this.rules), state.session);
-        if (apiKey === ApiKey.SaslAuthenticate) return illegalState(readHeader(frame, this.rules));
+        if (apiKey === ApiKey.SaslHandshake) return this.handleHandshake(this.readHeader(frame), state.session);
+        if (apiKey === ApiKey.SaslAuthenticate) return illegalState(this.readHeader(frame));
         throw new SessionEnded(state.session.account.user);
     }
+  }
+
+  private readHeader(frame: Uint8Array): Request {
+    const { clientId, ...request } = readHeader(frame, this.rules);
+    this.client.loginClientId = clientId && shortened(clientId);
+    return request;
   }
 
   private handleApiVersions(request: Request, targetNode: NodeId | undefined): Reply {
@@ -300,11 +307,18 @@ function apiKeyOf(frame: Uint8Array): number {
   return ((frame[0] ?? 0xff) << 8) | (frame[1] ?? 0xff);
 }
 
-function readHeader(frame: Uint8Array, rules: LoginRules): Request {
+function readHeader(frame: Uint8Array, rules: LoginRules): Request & { clientId: string | null } {
   const reader = new Reader(frame, 0, HEADER_BUDGET);
   try {
-    const { apiKey, apiVersion: version, correlationId } = readRequestHeader(reader);
-    return { apiKey, version, correlationId, body: frame.subarray(reader.offset), budget: rules.budgetOf(apiKey) };
+    const { apiKey, apiVersion: version, correlationId, clientId } = readRequestHeader(reader);
+    return {
+      apiKey,
+      version,
+      correlationId,
+      clientId,
+      body: frame.subarray(reader.offset),
+      budget: rules.budgetOf(apiKey),
+    };
   } catch (error) {
     throw new CloseConnection(
       `malformed request header before authentication: ${(error as Error).message}`,

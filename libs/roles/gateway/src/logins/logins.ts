@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { atLeastMs, type NodeId, timerMs } from "@moldau/base";
+import { atLeastMs, KafkaError, type NodeId, timerMs } from "@moldau/base";
 import { type Config, listenerSecurity, type NumberKey } from "@moldau/config";
 import {
   Accounts,
@@ -12,7 +12,7 @@ import {
   serviceCredentialsOf,
 } from "@moldau/host";
 import type { Connection } from "@moldau/net";
-import { type Mechanism, refused } from "@moldau/sasl";
+import { type Mechanism, type Refused, refused } from "@moldau/sasl";
 import { rateLimited } from "@moldau/telemetry";
 import { connectionLimitHint } from "@moldau/tenants";
 import type { VersionsCall } from "../apis/18-api-versions";
@@ -25,6 +25,7 @@ import { Login, type LoginRules, SessionEnded, UnexpectedRequest } from "./login
 import { LoginRecords } from "./login-records";
 import { Revocations } from "./revocations";
 import { keyUrl, TokenKeys } from "./token-keys";
+import { recordRejected } from "../requests/rejected-requests";
 
 export interface LoginsOptions {
   readonly context: RoleContext<"gateway">;
@@ -36,6 +37,7 @@ export interface LoginsOptions {
 /** The part of a connection's data that an authentication uses and changes. */
 interface Session {
   identity: Identity;
+  readonly client: ClientInformation;
   readonly targetNode?: NodeId | undefined;
 }
 
@@ -131,7 +133,7 @@ export class Logins {
     } = await login.receive(frame, connection.data.targetNode).catch((error: unknown) => {
       throw this.recorded(error, connection);
     });
-    if (refusal !== undefined) this.records.refused(connection, refusal);
+    if (refusal !== undefined) this.noteRefused(connection, refusal);
     if (entered !== undefined) {
       connection.loggedIn();
       const { user, byDelegationToken } = entered.account;
@@ -148,9 +150,16 @@ export class Logins {
     return answer;
   }
 
+  private noteRefused(connection: Connection<Session>, refusal: Refused): void {
+    this.records.refused(connection, refusal);
+    // The reason says whether the account exists, so only the log has it.
+    const rejection = { errorCode: KafkaError.SASL_AUTHENTICATION_FAILED, message: "SASL_AUTHENTICATION_FAILED" };
+    recordRejected(this.options.gateway(), connection.data, { ...rejection, login: { user: refusal.user } });
+  }
+
   private recorded(error: unknown, connection: Connection<Session>): unknown {
     if (error instanceof SessionEnded) this.records.expired(connection);
-    if (error instanceof UnexpectedRequest) this.records.refused(connection, refused(error.message));
+    if (error instanceof UnexpectedRequest) this.noteRefused(connection, refused(error.message));
     return error instanceof AuthenticationPostponed
       ? new CloseConnection(`authentication is postponed: ${error.message}`)
       : error;

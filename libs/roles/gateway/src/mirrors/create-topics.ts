@@ -3,6 +3,7 @@ import type { CreateTopicsRequest, CreateTopicsResponse, Draft } from "@moldau/p
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
 import { askToCreateTopics } from "../routing/ask-to-create-topics";
+import { waitForMirror } from "../requests/waits";
 
 /**
  * CreateTopics during a cut-over, in which the source gets the topics that its mirror selects. The controller validates
@@ -21,7 +22,8 @@ export async function createTopicsInCutover(
     const { name, assignments, replicationFactor, configs } = topic;
     // Assignments name the brokers of this cluster.
     const numPartitions = assignments.length || topic.numPartitions;
-    const atSource = await gateway.mirrors.createTopic({ name, numPartitions, replicationFactor, configs });
+    const creating = gateway.mirrors.createTopic({ name, numPartitions, replicationFactor, configs });
+    const atSource = await waitForMirror(call, gateway.context, creating);
     const copy = gateway.image.topicsByName.get(name);
     if (atSource)
       results.set(name, {

@@ -6,6 +6,7 @@ import { responseTag } from "@moldau/protocol";
 import type { Gateway } from "../gateway";
 import type { Call } from "../requests/call";
 import { acceptReport, checkService, forgetStandbys } from "./standby-requests";
+import { waitForMirror } from "../requests/waits";
 
 const UNAUDITED: ReadonlySet<MirrorRequest["action"]> = new Set(["describe", "preview", "check", "report"]);
 
@@ -39,10 +40,10 @@ async function outcomeOf(call: Call, gateway: Gateway, request: MirrorRequest): 
   const { action, name } = request;
   if (action === "check") return checkService(call, gateway, request);
   if (action === "report") return acceptReport(call, gateway, request.report);
-  if (action === "forget-standby") return forgetStandbys(gateway, name);
+  if (action === "forget-standby") return forgetStandbys(call, gateway, name);
   if (action === "describe" && name === undefined && mirrorsOf(gateway.image).size === 0)
     return { response: { mirrors: [] } };
   const agent = await gateway.mirrors.agent().catch((error: Error) => error);
   if (agent instanceof Error) return { errorCode: KafkaError.BROKER_NOT_AVAILABLE, errorMessage: agent.message };
-  return agent.handle(request);
+  return waitForMirror(call, gateway.context, agent.handle(request));
 }

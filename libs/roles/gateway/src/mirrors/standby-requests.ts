@@ -23,6 +23,7 @@ import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
 import { TOPIC } from "../requests/authorization";
 import type { Call } from "../requests/call";
+import { waitForController } from "../requests/waits";
 
 const { connectorWriters } = storedDocuments;
 const CALL_MS = 10_000;
@@ -32,15 +33,15 @@ const CALL_MS = 10_000;
  * (`heldBy`), or for the reports of this cluster's standbys.
  */
 export async function checkService(
-  { requester }: Call,
+  call: Call,
   gateway: Gateway,
   request: { topic: string; asksStandbys?: boolean },
 ): Promise<MirrorOutcome> {
   const topic = gateway.image.topicsByName.get(request.topic);
-  if (!topic || !gateway.access.allows(requester, AclOperation.DESCRIBE, TOPIC, topic.name, { quiet: true }))
+  if (!topic || !gateway.access.allows(call.requester, AclOperation.DESCRIBE, TOPIC, topic.name, { quiet: true }))
     return { response: { mirrors: [] } };
   if (request.asksStandbys === true && needsQuestion(gateway.image, topic.id)) {
-    const failure = await send(gateway, { kind: "ask-standbys", topicId: topic.id });
+    const failure = await send(call, gateway, { kind: "ask-standbys", topicId: topic.id });
     if (failure) return failure;
   }
   const { image } = gateway.context.observer;
@@ -66,44 +67,43 @@ function holderOf(image: MetadataImage, topic: TopicImage): string | undefined {
  * Stores a standby's report, or returns the open question if the report confirms none. Read on the state topic is
  * sufficient, because a principal with it already has the connectors' passwords.
  */
-export async function acceptReport(
-  { requester }: Call,
-  gateway: Gateway,
-  report: StandbyReport,
-): Promise<MirrorOutcome> {
+export async function acceptReport(call: Call, gateway: Gateway, report: StandbyReport): Promise<MirrorOutcome> {
   const { image, access } = gateway;
   const topic = image.topicsById.get(report.topicId);
-  if (topic && !access.allows(requester, AclOperation.READ, TOPIC, topic.name))
+  if (topic && !access.allows(call.requester, AclOperation.READ, TOPIC, topic.name))
     return { errorCode: KafkaError.TOPIC_AUTHORIZATION_FAILED, errorMessage: "A standby needs Read on its topics." };
   if (!topic || !isNews(image, report)) return { response: { mirrors: [] } };
   if (report.confirms === undefined) return { response: { mirrors: [], question: questionOf(image, topic.id) } };
-  return (await send(gateway, { kind: "standby-report", report })) ?? { response: { mirrors: [] } };
+  return (await send(call, gateway, { kind: "standby-report", report })) ?? { response: { mirrors: [] } };
 }
 
 /** Removes the standbys of one mirror, or of all mirrors, and returns them. */
-export async function forgetStandbys(gateway: Gateway, mirror: string | undefined): Promise<MirrorOutcome> {
+export async function forgetStandbys(call: Call, gateway: Gateway, mirror: string | undefined): Promise<MirrorOutcome> {
   const { image } = gateway;
   const known = connectorWriters
     .ids(image)
     .flatMap((topicId) => standbysOf(image, topicId))
     .filter((each) => each.mirror === (mirror ?? each.mirror));
   const standbys = [...new Map(known.map((each) => [standbyKeyOf(each), each])).values()];
-  return (await send(gateway, { kind: "forget-standbys", mirror })) ?? { response: { mirrors: [], standbys } };
+  return (await send(call, gateway, { kind: "forget-standbys", mirror })) ?? { response: { mirrors: [], standbys } };
 }
 
 /** Resolves with the error, or with undefined when the image shows the change. */
 async function send(
-  { context: { peers, observer, nodeId } }: Gateway,
+  call: Call,
+  { context }: Gateway,
   change: StandbyChange,
 ): Promise<{ errorCode: KafkaErrorCode; errorMessage: string } | undefined> {
+  const { peers, observer, nodeId } = context;
   const noResponse = { errorCode: KafkaError.REQUEST_TIMED_OUT, errorMessage: "The controller did not respond." };
   try {
-    const { errorCode, errorMessage, metadataOffset } = await peers
+    const replying = peers
       .controller()
       .changeMirror(
         { name: "", change: JSON.stringify(change) },
         { traceparent: "", deadlineMs: CALL_MS, callerNodeId: nodeId },
       );
+    const { errorCode, errorMessage, metadataOffset } = await waitForController(call, context, replying);
     if (errorCode === KafkaError.NOT_CONTROLLER) return noResponse;
     if (errorCode !== KafkaError.NONE) return { errorCode: errorCode as KafkaErrorCode, errorMessage };
     await observer.waitFor(metadataOffset, CALL_MS);

@@ -64,6 +64,12 @@ export interface Call extends Hops {
   otherSpans: readonly Span[] | undefined;
   /** The first error in the response. A failed request is traced even if it was not sampled. */
   failure: Failure | undefined;
+  /** An error with which the gateway only makes the client retry, here or at another gateway. It is no failure. */
+  routineError?: number;
+  /** The request has been counted among the slow and failed ones. */
+  isListed?: boolean;
+  /** The pause that quotas have imposed on the connection since its previous response. Unit: ms. */
+  throttleMs: number;
   /** The body as it was first decoded, and the session of a Fetch request, from which a trace takes its topics and group. */
   decoded?: unknown;
   fetchSession: Pick<FetchContext, "partitions"> | undefined;
@@ -115,6 +121,8 @@ export interface ClientInformation extends TrackedConnection {
   /** The name that the client gave with ApiVersions 3 or later. */
   softwareName?: string;
   softwareVersion?: string;
+  /** The client id in the requests of its authentication. */
+  loginClientId?: string | null;
   /** The group of clients that receive the same addresses from standalone gateways; see `shareOf`. */
   share?: number;
   /** The connection's requests at a standalone gateway since the last load report; see `countLoad`. */

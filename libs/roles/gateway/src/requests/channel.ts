@@ -14,6 +14,7 @@ export interface Channel {
   /** See `Connection`. */
   readonly isLeaving?: boolean;
   isNeeded?: (() => boolean) | undefined;
+  watchReading?(onStopped: () => boolean): void;
   /** The time since which the request that is being handed over waited for the end of a mute; 0 if it did not wait. */
   readonly heldSinceMs?: number;
 }

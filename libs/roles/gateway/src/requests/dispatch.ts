@@ -20,6 +20,7 @@ import { type TenantCall, tenantCallOf } from "../tenants/tenant-call";
 import type { RequestMetrics } from "./request-metrics";
 import { controllerApis } from "./controller-apis";
 import { arrivalOf, openRequestSpan, recordAnswered, recordClosed } from "./request-trace";
+import { recordRejected } from "./rejected-requests";
 import { type ServedApi, servedApis } from "./served-apis";
 
 /** What a request needs from its connection. */
@@ -150,6 +151,9 @@ function openCall(
     heldSinceMs,
     otherSpans: undefined,
     failure: undefined,
+    routineError: KafkaError.NONE,
+    isListed: false,
+    throttleMs: 0,
     decoded: undefined,
     fetchSession: undefined,
     lastHop: undefined,
@@ -188,11 +192,11 @@ function finish(
     else if (throttling !== "own") response = quotas.countWork(call, response);
   }
   const answeredMs = gateway.clock.monotonicMs();
-  metrics.answered(call.apiKey, call.version, answeredMs - call.startedMs);
+  metrics.answered(call.apiKey, call.version);
   metrics.countErrors(call.apiKey, call.errors);
   let responseBytes = 0;
   if (response !== null) for (const piece of response) responseBytes += piece.length;
-  gateway.clients.table.count(call, call.body.length, responseBytes, answeredMs);
+  call.throttleMs = gateway.clients.table.count(call, call.body.length, responseBytes, answeredMs);
   recordAnswered(call, gateway, metrics, response, answeredMs);
   return response;
 }
@@ -210,6 +214,9 @@ function fail(
     gateway.clients.table.count(call, call.body.length, 0, gateway.clock.monotonicMs());
     if (error instanceof CloseConnection) metrics.closing(error.reason);
     recordClosed(call, gateway, metrics, error);
+  } else if (error instanceof CloseConnection) {
+    const errorCode = error.reason === "unsupported" ? KafkaError.UNSUPPORTED_VERSION : KafkaError.INVALID_REQUEST;
+    recordRejected(gateway, origin, { errorCode, message: error.message });
   }
   origin.onFailure?.(error);
   return Promise.reject(error as Error);

@@ -3,7 +3,7 @@ import type { AppendPartition, AppendResult, Phases } from "@moldau/contracts";
 
 /**
  * What a request has waited for: one of a broker's methods, another role, the gateway's cache (which waits for a broker), a
- * mirror that holds the request's group, or a timer that stands in for a long poll.
+ * mirror that holds or forwards it, or a timer that stands in for a long poll.
  */
 export type HopKind =
   | "append"
@@ -12,6 +12,7 @@ export type HopKind =
   | "broker"
   | "coordinator"
   | "controller"
+  | "gateway"
   | "cache"
   | "mirror"
   | "timer";
@@ -51,7 +52,7 @@ export class Hop {
   constructor(
     private readonly hops: Hops,
     private readonly clock: Pick<Clock, "monotonicMs">,
-    readonly kind: HopKind,
+    public kind: HopKind,
     public nodeId: NodeId,
   ) {
     this.previous = hops.lastHop;
@@ -62,7 +63,7 @@ export class Hop {
 
   get role(): "broker" | "coordinator" | "controller" | "gateway" {
     const { kind } = this;
-    if (kind === "mirror" || kind === "timer") return "gateway";
+    if (kind === "gateway" || kind === "mirror" || kind === "timer") return "gateway";
     return kind === "coordinator" || kind === "controller" ? kind : "broker";
   }
 

@@ -2,7 +2,7 @@ import type { Metrics } from "@moldau/telemetry";
 import type { RequestTimes } from "./request-times";
 
 type Histogram = { observe(value: number): void };
-type Histograms = Record<"queue" | "local" | "remote" | "throttle" | "send", Histogram>;
+type Histograms = Record<"total" | "queue" | "local" | "remote" | "throttle" | "send", Histogram>;
 
 /** The time of requests by API and phase, under Kafka's names. Source: kafka.network.RequestMetrics. */
 export class PhaseMetrics {
@@ -13,12 +13,13 @@ export class PhaseMetrics {
     private readonly nameOf: (apiKey: number) => string,
   ) {}
 
-  observe(apiKey: number, times: RequestTimes): void {
-    const { queue, local, remote, throttle, send } = this.#byApi.get(apiKey) ?? this.#register(apiKey);
+  observe(apiKey: number, times: RequestTimes, throttleMs: number): void {
+    const { total, queue, local, remote, throttle, send } = this.#byApi.get(apiKey) ?? this.#register(apiKey);
+    total.observe(times.queueMs + times.localMs + times.remoteMs + times.sendMs);
     queue.observe(times.queueMs);
     local.observe(times.localMs);
     remote.observe(times.remoteMs);
-    throttle.observe(times.throttleMs);
+    throttle.observe(throttleMs);
     send.observe(times.sendMs);
   }
 
@@ -26,6 +27,13 @@ export class PhaseMetrics {
     const { metrics } = this;
     const api = this.nameOf(apiKey);
     const histograms = {
+      total: metrics
+        .histogram(
+          "kafka_network_requestmetrics_totaltimems",
+          "Milliseconds from a request's arrival until its response was sent: the sum of its queue, local, remote and send time",
+          ["request"],
+        )
+        .of(api),
       queue: metrics
         .histogram(
           "kafka_network_requestmetrics_requestqueuetimems",
@@ -43,14 +51,16 @@ export class PhaseMetrics {
       remote: metrics
         .histogram(
           "kafka_network_requestmetrics_remotetimems",
-          "Milliseconds that a request waited for followers, new records, a rebalance, tiered storage or an election",
+          "Milliseconds that a request waited for followers, new records, a rebalance, tiered storage, a mirror or the controllers",
           ["request"],
         )
         .of(api),
       throttle: metrics
-        .histogram("kafka_network_requestmetrics_throttletimems", "Milliseconds that a request waited for a quota", [
-          "request",
-        ])
+        .histogram(
+          "kafka_network_requestmetrics_throttletimems",
+          "Milliseconds for which quotas paused the connection after a request",
+          ["request"],
+        )
         .of(api),
       send: metrics
         .histogram(

@@ -34,9 +34,22 @@ interface Names {
   readonly groupId?: string | null;
   readonly groups?: readonly ({ readonly groupId?: string } | string)[] | null;
   readonly transactionalId?: string | null;
+  readonly groupIds?: readonly string[];
+  readonly groupsNames?: readonly string[];
+  /** FindCoordinator has one key, or a list of them. */
+  readonly keyType?: number;
+  readonly key?: string;
+  readonly coordinatorKeys?: readonly string[];
 }
 
-export function attributesOf(call: Call, gateway: Gateway): Attributes {
+const GROUP_KEY = 0;
+const TRANSACTION_KEY = 1;
+
+/** What the attributes need of a request. One that could not be read has only these fields. */
+export type Described = Pick<Call, "apiKey" | "clientId" | "client" | "requester" | "failure"> &
+  Partial<Pick<Call, "version" | "decoded" | "fetchSession">>;
+
+export function attributesOf(call: Described, gateway: Gateway): Attributes {
   const { apiKey, client, requester, failure } = call;
   const topics = topicsOf(call, gateway);
   const [name, type] = operations.get(apiKey) ?? [];
@@ -48,7 +61,7 @@ export function attributesOf(call: Call, gateway: Gateway): Attributes {
     "messaging.destination.name": topics.length === 1 ? topics[0] : undefined,
     "moldau.topics": topics.length > 1 ? topics.join() : undefined,
     "messaging.consumer.group.name": shortened(groupOf(call)),
-    "messaging.kafka.transactional.id": shortened((call.decoded as Names | undefined)?.transactionalId),
+    "messaging.kafka.transactional.id": shortened(transactionalIdOf(call)),
     "messaging.client.id": shortened(call.clientId) ?? "",
     "user.name": shortened(requester.principal),
     "user_agent.name": shortened(client.softwareName),
@@ -66,14 +79,14 @@ export function attributesOf(call: Call, gateway: Gateway): Attributes {
 }
 
 /** Equal for the requests of one application for the same topics or group. */
-export function callerOf(call: Call, gateway: Gateway): string {
+export function callerOf(call: Described, gateway: Gateway): string {
   const { requester, clientId } = call;
-  const names = [requester.principal, requester.host, clientId, groupOf(call)].map(shortened);
+  const names = [requester.principal, requester.host, clientId, groupOf(call), transactionalIdOf(call)].map(shortened);
   return [...names, ...topicsOf(call, gateway)].join();
 }
 
 /** The first topics of a request; only the topic with the error, if there is one. */
-function topicsOf({ decoded, fetchSession, failure }: Call, { image }: Gateway): string[] {
+function topicsOf({ decoded, fetchSession, failure }: Described, { image }: Gateway): string[] {
   const { topics, topicData } = (decoded ?? {}) as Names;
   const named = failure?.topic ? [failure.topic] : (fetchSession?.partitions() ?? topics ?? topicData ?? []);
   const names = new Set<string>();
@@ -85,10 +98,23 @@ function topicsOf({ decoded, fetchSession, failure }: Call, { image }: Gateway):
   return [...names];
 }
 
-function groupOf({ decoded }: Call): string | undefined {
-  const { groupId, groups } = (decoded ?? {}) as Names;
-  const only = groups?.length === 1 ? groups[0] : undefined;
-  return groupId || (typeof only === "string" ? only : only?.groupId);
+function groupOf({ decoded }: Described): string | undefined {
+  const names = (decoded ?? {}) as Names;
+  const only = onlyOf(names.groups ?? names.groupIds ?? names.groupsNames);
+  return names.groupId || keyOf(names, GROUP_KEY) || (typeof only === "string" ? only : only?.groupId);
+}
+
+function transactionalIdOf({ decoded }: Described): string | undefined {
+  const names = (decoded ?? {}) as Names;
+  return names.transactionalId || keyOf(names, TRANSACTION_KEY);
+}
+
+function keyOf({ keyType, key, coordinatorKeys }: Names, wantedType: number): string | undefined {
+  return keyType === wantedType ? key || onlyOf(coordinatorKeys) : undefined;
+}
+
+function onlyOf<T>(list: readonly T[] | undefined): T | undefined {
+  return list?.length === 1 ? list[0] : undefined;
 }
 
 /** A slice would keep the whole text in memory, so it is copied. */

@@ -4,14 +4,10 @@ import type { Cell, Metrics } from "@moldau/telemetry";
 import type { CloseReason } from "./channel";
 import { PhaseMetrics } from "./phase-metrics";
 
-/**
- * Counts requests by API, under the metric names that dashboards for Kafka use. Costs an addition and a histogram bucket per
- * request.
- */
+/** Counts requests by API, under the metric names that dashboards for Kafka use. */
 export class RequestMetrics {
   private readonly cells = new Map<number, Cell>();
   private readonly errors = new Map<number, Cell>();
-  private readonly times = new Map<number, { observe(value: number): void }>();
 
   readonly phases: PhaseMetrics;
 
@@ -24,7 +20,7 @@ export class RequestMetrics {
     return apis.get(apiKey)?.name ?? String(apiKey);
   }
 
-  answered(apiKey: number, version: number, elapsedMs: number): void {
+  answered(apiKey: number, version: number): void {
     const key = apiKey * 64 + version;
     let cell = this.cells.get(key);
     if (!cell) {
@@ -34,18 +30,6 @@ export class RequestMetrics {
       this.cells.set(key, cell);
     }
     cell.value++;
-    let time = this.times.get(apiKey);
-    if (!time) {
-      time = this.metrics
-        .histogram(
-          "kafka_network_requestmetrics_totaltimems",
-          "Milliseconds from a request's arrival to its response",
-          ["request"],
-        )
-        .of(this.nameOf(apiKey));
-      this.times.set(apiKey, time);
-    }
-    time.observe(elapsedMs);
   }
 
   /** Counts the error codes of a response, or those that a request without a response would have had. */

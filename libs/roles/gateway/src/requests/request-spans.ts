@@ -1,5 +1,4 @@
 import { KafkaError, type KafkaErrorCode, kafkaErrorName } from "@moldau/base";
-import type { Phases } from "@moldau/contracts";
 import type { Attributes, Span } from "@moldau/telemetry";
 import type { Gateway } from "../gateway";
 import type { Call } from "./call";
@@ -18,9 +17,12 @@ const workNames: Partial<Record<HopKind, string>> = {
   append: "broker append",
   read: "broker read",
   share: "broker share",
+  broker: "broker.handle",
   coordinator: "coordinator.handle",
   controller: "controller.handle",
 };
+
+const diskNames: Partial<Record<HopKind, string>> = { append: "write", broker: "disk" };
 
 /** A role's work on a call, which lies between `fromMs` and `toMs`. */
 interface Work extends Pick<Hop, "kind" | "role" | "nodeId" | "phases"> {
@@ -108,24 +110,37 @@ export class RequestSpans {
     part(span, "wait for disk", ...next(phases.backlogUs));
     part(span, "queue", ...next(phases.queueUs));
     part(span, "validate", ...next(phases.validateUs));
+    if (phases.verification !== undefined) {
+      const { totalUs, coordinatorId, phases: ofCoordinator } = phases.verification;
+      const [fromMs, toMs] = next(totalUs);
+      const callee = { kind: "coordinator", role: "coordinator", nodeId: coordinatorId } as const;
+      this.#writeCall(span, "verify transaction", { ...callee, phases: ofCoordinator, fromMs, toMs });
+    }
     const disk = next(phases.diskUs);
     const written = batches.filter(({ result }) => result !== undefined && result.baseOffset >= 0);
     for (const batch of written)
       span.child("write", { startMs: disk[0], attributes: this.#describe(batch) }).end(undefined, disk[1]);
-    if (written.length === 0) part(span, kind === "append" ? "write" : "read", ...disk);
+    if (written.length === 0) part(span, diskNames[kind] ?? "read", ...disk);
     const idleUs = Math.min(phases.idleUs, this.call.requestedWaitMs * 1_000);
     part(span, kind === "coordinator" ? "rebalance wait" : "wait for data", ...next(idleUs));
     const age: Attributes = phases.downloadAgeUs > 0 ? { "moldau.download.age_ms": phases.downloadAgeUs / 1_000 } : {};
     part(span, "wait for bucket", ...next(phases.downloadUs), age);
     part(span, "sync", ...next(phases.syncUs));
     part(span, "wait for follower", ...next(phases.replicationUs), { [PEER]: phases.peerId });
-    if (phases.appendUs > 0) this.#writeShardAppend(span, phases, ...next(phases.appendUs));
+    if (phases.appendUs > 0) {
+      const [fromMs, toMs] = next(phases.appendUs);
+      const callee = { kind: "append", role: "broker", nodeId: phases.peerId } as const;
+      this.#writeCall(span, "append", { ...callee, phases: phases.append, fromMs, toMs });
+    }
+    part(span, "wait for quorum", ...next(phases.quorumUs ?? 0));
     span.end(errorOf(batches), endMs);
   }
 
-  #writeShardAppend(parent: Span, { peerId: nodeId, append: phases }: Phases, fromMs: number, toMs: number): void {
-    const span = parent.child("append", { startMs: fromMs, attributes: nodeId < 0 ? {} : { [PEER]: nodeId } });
-    this.#writeWork(span, { kind: "append", role: "broker", nodeId, phases, fromMs, toMs });
+  /** Writes a call that another role has made in turn. */
+  #writeCall(parent: Span, name: string, work: Work): void {
+    const { nodeId, fromMs, toMs } = work;
+    const span = parent.child(name, { startMs: fromMs, attributes: nodeId < 0 ? {} : { [PEER]: nodeId } });
+    this.#writeWork(span, work);
     span.end(undefined, toMs);
   }
 

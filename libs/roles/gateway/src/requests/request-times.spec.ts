@@ -28,6 +28,7 @@ function request(fields: Partial<Call> = {}) {
 }
 
 const follower3 = { ...newPhases(), replicationUs: 1_900_000, peerId: 3 };
+const loading = { ...newPhases(), loadUs: 1_900_000 };
 
 it.each<[HopKind, number, Partial<Phases> | undefined, unknown[]]>([
   ["append", 0, follower3, ["follower", 3, 2_000]],
@@ -41,6 +42,15 @@ it.each<[HopKind, number, Partial<Phases> | undefined, unknown[]]>([
   ["coordinator", 0, { appendUs: 2_000_000, peerId: 2, append: follower3 }, ["follower", 3, 2_000]],
   ["coordinator", 0, { appendUs: 2_000_000, peerId: 2 }, ["broker", 2, 2_000]],
   ["coordinator", 0, { appendUs: 2_000_000, peerId: -1 }, ["coordinator", 1, 2_000]],
+  ["append", 0, { verification: { totalUs: 2_000_000, coordinatorId: 101 } }, ["coordinator", 101, 2_000]],
+  [
+    "append",
+    0,
+    { verification: { totalUs: 2_000_000, coordinatorId: 101, phases: loading } },
+    ["shard_load", 101, 2_000],
+  ],
+  ["controller", 0, { quorumUs: 1_900_000 }, ["quorum", 1, 2_000]],
+  ["mirror", 500, undefined, ["mirror", 1, 1_500]],
 ])("explains a %s hop of 2 s that may wait %d ms (%#)", (kind, requestedWaitMs, phases, expected) => {
   const { begin, end, verdict } = request({ requestedWaitMs });
   end(begin(kind, 1), 2_000, phases);
@@ -85,6 +95,6 @@ it("names the controller that was elected during the call", () => {
 it("counts a quota's wait before the request, and a client's wait after its response", () => {
   const throttled = request({ arrivedMs: 1, heldSinceMs: 1, startedMs: 1_501 });
   throttled.clock.nowMs = 1_501;
-  expect([throttled.verdict(), throttled.measure().throttleMs]).toEqual([["quota", GATEWAY, 1_500], 1_500]);
+  expect([throttled.verdict(), throttled.measure().localMs]).toEqual([["quota", GATEWAY, 1_500], 0]);
   expect(request().verdict(NO_PAUSE, 3_000)).toEqual(["client", GATEWAY, 3_000]);
 });

@@ -38,6 +38,8 @@ export class RequestTimes {
   readonly #disk = new Delay("disk");
   readonly #follower = new Delay("follower");
   readonly #bucket = new Delay("bucket");
+  readonly #quorum = new Delay("quorum");
+  readonly #mirror = new Delay("mirror");
   readonly #client = new Delay("client");
   /** The time that no phase explains: a role's own work, its pauses, and the network on the way to it. */
   readonly #gateway = new Delay("gateway");
@@ -46,7 +48,8 @@ export class RequestTimes {
   readonly #controller = new Delay("controller");
   readonly #unexplained = [this.#gateway, this.#broker, this.#coordinator, this.#controller];
   readonly #all = [
-    ...[this.#quota, this.#blocked, this.#election, this.#load, this.#disk, this.#follower, this.#bucket, this.#client],
+    ...[this.#quota, this.#blocked, this.#election, this.#load, this.#disk, this.#follower, this.#bucket],
+    ...[this.#quorum, this.#mirror, this.#client],
     ...this.#unexplained,
   ];
   /** The part of the current hop that is not attributed yet. */
@@ -62,7 +65,6 @@ export class RequestTimes {
   queueMs = 0;
   localMs = 0;
   remoteMs = 0;
-  throttleMs = 0;
   sendMs = 0;
   /** How much longer the request took than the wait that its client had requested. */
   delayMs = 0;
@@ -81,10 +83,10 @@ export class RequestTimes {
     this.#gateway.add(Math.max(0, ownMs), nodeId);
     if (pause.toMs > startedMs) this.#addPause(pausedMs(pause, startedMs, answeredMs), nodeId);
 
-    this.throttleMs = this.#quota.ms;
     this.queueMs = this.#blocked.ms + this.#load.ms + this.#queuedMs;
     this.remoteMs = this.#idleMs + this.#follower.ms + this.#bucket.ms + this.#election.ms;
-    this.localMs = Math.max(0, answeredMs - arrivedMs - this.throttleMs - this.queueMs - this.remoteMs);
+    this.remoteMs += this.#quorum.ms + this.#mirror.ms;
+    this.localMs = Math.max(0, answeredMs - arrivedMs - this.#quota.ms - this.queueMs - this.remoteMs);
     this.sendMs = sentMs - answeredMs;
     this.delayMs = sentMs - arrivedMs - this.#idleMs + this.#earlierDownloadMs;
 
@@ -106,7 +108,7 @@ export class RequestTimes {
     this.#leftMs = hop.endMs - hop.attemptMs;
     if (phases === undefined) this.#idle(Infinity);
     else this.#addPhases(phases, nodeId);
-    this.#ofRole(hop.role).add(this.#leftMs, nodeId);
+    (hop.kind === "mirror" ? this.#mirror : this.#ofRole(hop.role)).add(this.#leftMs, nodeId);
   }
 
   #ofRole(role: Hop["role"]): Delay {
@@ -126,12 +128,20 @@ export class RequestTimes {
       this.#bucket.ms += this.#take(phases.downloadUs);
       this.#earlierDownloadMs = Math.max(this.#earlierDownloadMs, (phases.downloadAgeUs - phases.downloadUs) / 1_000);
     }
-    if (phases.appendUs === 0 || phases.peerId < 0) return;
-    const appendMs = this.#take(phases.appendUs);
+    const { quorumUs, verification, appendUs, peerId } = phases;
+    if (quorumUs !== undefined) this.#quorum.add(this.#take(quorumUs), nodeId);
+    if (verification !== undefined)
+      this.#addCall(verification.totalUs, verification.phases, this.#coordinator, verification.coordinatorId);
+    if (appendUs > 0 && peerId >= 0) this.#addCall(appendUs, phases.append, this.#broker, peerId);
+  }
+
+  /** Adds a call that the role has made in turn. The callee's `role` gets the time that its phases do not explain. */
+  #addCall(us: number, phases: Phases | undefined, role: Delay, nodeId: NodeId): void {
+    const callMs = this.#take(us);
     const restMs = this.#leftMs;
-    this.#leftMs = appendMs;
-    if (phases.append !== undefined) this.#addPhases(phases.append, phases.peerId);
-    this.#broker.add(this.#leftMs, phases.peerId);
+    this.#leftMs = callMs;
+    if (phases !== undefined) this.#addPhases(phases, nodeId);
+    role.add(this.#leftMs, nodeId);
     this.#leftMs = restMs;
   }
 

@@ -7,6 +7,7 @@ import type { RequestCause } from "@moldau/console-api";
 import type { Span } from "@moldau/telemetry";
 import type { Gateway } from "../gateway";
 import type { Call, ResponseFrame } from "./call";
+import { isFailure } from "./failures";
 import { attributesOf, callerOf } from "./request-attributes";
 import type { RequestMetrics } from "./request-metrics";
 import { RequestSpans } from "./request-spans";
@@ -16,36 +17,6 @@ import { type RequestEnd, RequestTimes } from "./request-times";
 const LARGE_RESPONSE_BYTES = 32 * 1_024;
 /** A request that is read so soon after a pause of the process has arrived during it. */
 const AFTER_PAUSE_MS = 20;
-
-/**
- * The errors that fail a request of any API. Outside the APIs for records, most others are steps of a protocol, such as
- * REBALANCE_IN_PROGRESS, or answer a question, such as whether a topic exists.
- */
-const FAILURES: ReadonlySet<number> = new Set([
-  KafkaError.TOPIC_AUTHORIZATION_FAILED,
-  KafkaError.GROUP_AUTHORIZATION_FAILED,
-  KafkaError.CLUSTER_AUTHORIZATION_FAILED,
-  KafkaError.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
-  KafkaError.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
-  KafkaError.COORDINATOR_LOAD_IN_PROGRESS,
-  KafkaError.UNKNOWN_SERVER_ERROR,
-  KafkaError.REQUEST_TIMED_OUT,
-  KafkaError.KAFKA_STORAGE_ERROR,
-  KafkaError.POLICY_VIOLATION,
-  KafkaError.THROTTLING_QUOTA_EXCEEDED,
-  KafkaError.INVALID_REQUEST,
-  KafkaError.INVALID_CONFIG,
-  KafkaError.INVALID_REPLICATION_FACTOR,
-  KafkaError.INVALID_SESSION_TIMEOUT,
-  KafkaError.INCONSISTENT_GROUP_PROTOCOL,
-  KafkaError.GROUP_MAX_SIZE_REACHED,
-  KafkaError.FENCED_INSTANCE_ID,
-  KafkaError.OFFSET_METADATA_TOO_LARGE,
-  KafkaError.INVALID_COMMIT_OFFSET_SIZE,
-  KafkaError.PRODUCER_FENCED,
-  KafkaError.INVALID_TXN_STATE,
-  KafkaError.INVALID_TRANSACTION_TIMEOUT,
-]);
 
 const times = new RequestTimes();
 
@@ -63,9 +34,7 @@ export function openRequestSpan({ context }: Gateway, apiName: string, parent: s
 
 /** Notes an error in the response; the first one counts. `leaderId` is the node that leads the partition with the error. */
 export function noteFailure(call: Call, errorCode: number, topic?: string, leaderId: NodeId = NO_NODE): void {
-  // Duplicates of jobs are expected, and their batch comes again without them.
-  if (errorCode === KafkaError.NONE || errorCode === KafkaError.DUPLICATE_RESOURCE || call.failure !== undefined)
-    return;
+  if (errorCode === KafkaError.NONE || call.failure !== undefined || !isFailure(call, errorCode)) return;
   call.failure = { type: kafkaErrorName(errorCode as KafkaErrorCode), errorCode, topic, leaderId };
 }
 
@@ -78,7 +47,7 @@ export function recordAnswered(
   answeredMs: number,
 ): void {
   const errors = call.errors?.failed;
-  if (errors !== undefined) for (const [code] of errors) if (FAILURES.has(code)) noteFailure(call, code);
+  if (errors !== undefined) for (const [code] of errors) noteFailure(call, code);
   let bytes = 0;
   if (response !== null) for (const piece of response) bytes += piece.length;
   if (bytes < LARGE_RESPONSE_BYTES) record(call, gateway, metrics, answeredMs, answeredMs);
@@ -87,6 +56,21 @@ export function recordAnswered(
 
 function recordWhenSent(call: Call, gateway: Gateway, metrics: RequestMetrics, answeredMs: number): void {
   call.memory.lend(() => record(call, gateway, metrics, answeredMs, gateway.clock.monotonicMs()));
+  call.channel.watchReading?.(() => recordUnread(call, gateway, metrics, answeredMs));
+}
+
+/**
+ * Lists a request whose client has stopped reading, and returns whether that is done. It may never end, or the operating system
+ * may have accepted its whole response, so that it has ended quickly.
+ */
+function recordUnread(call: Call, gateway: Gateway, metrics: RequestMetrics, answeredMs: number): boolean {
+  const { nodeId, telemetry } = gateway.context;
+  const sentMs = gateway.clock.monotonicMs();
+  if (call.isListed) return true;
+  if (sentMs - answeredMs <= telemetry.tracing.slowMs) return false;
+  times.measure(call, nodeId, telemetry.tracing.lastPause(sentMs), answeredMs, sentMs);
+  trace(call, gateway, metrics.nameOf(call.apiKey), { answeredMs, sentMs }, true);
+  return true;
 }
 
 /** Records a request that closes its connection. A client that has disconnected by itself is no failure. */
@@ -100,9 +84,10 @@ export function recordClosed(call: Call, gateway: Gateway, metrics: RequestMetri
 function record(call: Call, gateway: Gateway, metrics: RequestMetrics, answeredMs: number, sentMs: number): void {
   const { nodeId, telemetry } = gateway.context;
   times.measure(call, nodeId, telemetry.tracing.lastPause(sentMs), answeredMs, sentMs);
-  metrics.phases.observe(call.apiKey, times);
+  metrics.phases.observe(call.apiKey, times, call.throttleMs);
   const isSlow = times.delayMs > telemetry.tracing.slowMs;
-  if (!isSlow && call.failure === undefined && call.span === undefined) return;
+  const isOrdinary = !isSlow && call.failure === undefined && call.span === undefined;
+  if (isOrdinary || call.isListed) return;
   trace(call, gateway, metrics.nameOf(call.apiKey), { answeredMs, sentMs }, isSlow);
 }
 
@@ -110,29 +95,37 @@ function trace(call: Call, gateway: Gateway, apiName: string, end: RequestEnd, i
   const write = (explanation: Record<string, string | number> = {}) => {
     const span = call.span ?? openRequestSpan(gateway, apiName, "", call.arrivedMs);
     new RequestSpans(call, gateway, end).write(span, { ...attributesOf(call, gateway), ...explanation });
+    call.span = call.otherSpans = undefined;
   };
   if (!isSlow && call.failure === undefined) return write();
-  const { cause, nodeId } = isSlow ? times.mainCause() : causeOfFailure(call, gateway.context.nodeId);
+  call.isListed = true;
+  const { cause, nodeId } = isSlow ? times.mainCause() : causeOfFailure(call, gateway);
   const explanation = {
     "moldau.cause": cause,
     ...(nodeId >= 0 && { "moldau.cause.node.id": nodeId }),
     "moldau.delay_ms": Math.round(times.delayMs),
   };
   // Tenants are counted separately, because each sees only its own requests.
-  const key = [cause, nodeId, cause === "error" ? call.failure!.type : "", call.requester.tenant].join();
+  const key = [cause, nodeId, isSlow ? "" : call.failure!.type, call.requester.tenant].join();
   const request = { cause: key, caller: `${apiName} ${callerOf(call, gateway)}`, isSampled: call.span !== undefined };
   gateway.context.telemetry.tracing.noteSlow(request, () => write(explanation));
 }
 
-function causeOfFailure(call: Call, ownId: NodeId): { cause: RequestCause; nodeId: NodeId } {
+function causeOfFailure(call: Call, { context, image }: Gateway): { cause: RequestCause; nodeId: NodeId } {
   const { errorCode, leaderId } = call.failure!;
   // The gateway authorizes topics itself, and a broker may have been called for the request's other partitions.
   let hop = errorCode === KafkaError.TOPIC_AUTHORIZATION_FAILED ? undefined : call.lastHop;
   while (hop !== undefined && leaderId !== NO_NODE && hop.nodeId !== leaderId) hop = hop.previous;
-  if (hop === undefined) return { cause: "error", nodeId: ownId };
+  // Of the calls to several nodes, one without a reply explains the error.
+  if (leaderId === NO_NODE) for (let each = hop; each !== undefined; each = each.previous) if (each.error) hop = each;
+  if (hop === undefined && errorCode === KafkaError.COORDINATOR_NOT_AVAILABLE) {
+    const lost = [...image.brokers.values()].find(({ roles, fenced }) => fenced && roles.includes("coordinator"));
+    return { cause: "unavailable", nodeId: lost?.nodeId ?? NO_NODE };
+  }
+  if (hop === undefined) return { cause: "error", nodeId: context.nodeId };
   const { role, nodeId } = hop;
   if (errorCode === KafkaError.COORDINATOR_LOAD_IN_PROGRESS) return { cause: "shard_load", nodeId };
   const hasResponded = hop.error === undefined || errorCode === KafkaError.UNKNOWN_SERVER_ERROR;
   if (hasResponded) return { cause: "error", nodeId };
-  return { cause: role === "controller" ? "election" : role, nodeId };
+  return { cause: role === "controller" ? "election" : "unavailable", nodeId };
 }

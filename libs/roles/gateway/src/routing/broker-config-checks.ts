@@ -11,6 +11,7 @@ import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
 import { mayUseCluster } from "../requests/authorization";
 import { unavailabilityOf } from "./forward";
+import { waitForNode } from "../requests/waits";
 
 export interface ConfigResource {
   readonly resourceType: number;
@@ -109,7 +110,8 @@ async function askNode(
 ): Promise<string | undefined> {
   try {
     const node = gateway.context.peers.node(nodeId);
-    const { problem } = await node.describe({ proposed }, callContext(call, gateway, TIMEOUT_MS));
+    const replying = node.describe({ proposed }, callContext(call, gateway, TIMEOUT_MS));
+    const { problem } = await waitForNode(call, gateway.context, nodeId, replying);
     return problem && `Node ${nodeId} cannot use this configuration: ${problem}`;
   } catch (error) {
     unavailabilityOf(call, gateway, error, `node ${nodeId}`);

@@ -10,6 +10,7 @@ import { visibleError } from "../requests/visible-error";
 import type { AppendOrder, SequencedBatch } from "./append-order";
 import { codeOf, deadlineFor, unavailabilityOf } from "./forward";
 import { groupByNode, leaderAfter } from "./routes";
+import { waitForMirror } from "../requests/waits";
 
 /** How long a rejection waits for the metadata by which the broker is no longer the leader. */
 const METADATA_WAIT_MS = 250;
@@ -165,10 +166,11 @@ export class PartitionAppends<T> {
 
   async #forward(items: readonly PartitionAppend[]): Promise<void> {
     const options = { channel: this.call.channel.id ?? 0, timeoutMs: Math.max(FORWARD_MS_MIN, this.request.timeoutMs) };
-    const results = await this.gateway.mirrors.forward(
+    const forwarding = this.gateway.mirrors.forward(
       items.map(({ append }) => append),
       options,
     );
+    const results = await waitForMirror(this.call, this.gateway.context, forwarding);
     for (const [i, item] of items.entries()) item.result = results[i];
   }
 
@@ -212,6 +214,8 @@ export class PartitionAppends<T> {
   /** The result of a batch that the client has to send again. If its predecessor failed for a reason that lasts, it names that reason. */
   #retryLater(item: PartitionAppend, earlierError: number | undefined): AppendResult {
     if (earlierError === KafkaError.NOT_ENOUGH_REPLICAS) return newAppendResult(item.append, earlierError);
+    // If the partition has a leader, the error only keeps the batches in order. The predecessor's error is the failure, if any.
+    if (item.leaderId >= 0) this.call.routineError = KafkaError.NOT_LEADER_OR_FOLLOWER;
     return { ...newAppendResult(item.append, KafkaError.NOT_LEADER_OR_FOLLOWER), ...this.#leaderHint(item) };
   }
 

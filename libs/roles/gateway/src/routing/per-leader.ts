@@ -1,9 +1,12 @@
 import { KafkaError, type KafkaErrorCode, type NodeId } from "@moldau/base";
+import type { Phases } from "@moldau/contracts";
 import { LoopTurn } from "@moldau/host";
 import type { CallContext } from "@moldau/rpc";
 import type { AclOperation } from "@moldau/security";
 import { type Call, callContext } from "../requests/call";
 import { mayUse, TOPIC_DENIED } from "../requests/authorization";
+import { isFailure } from "../requests/failures";
+import { noteFailure } from "../requests/request-trace";
 import { askLeader, type Broker } from "./ask-leader";
 import { codeOf, deadlineFor } from "./forward";
 import type { Gateway } from "../gateway";
@@ -13,7 +16,11 @@ import { groupByNode, routeToLeader } from "./routes";
 export interface PerLeader<Item extends { topic: string; partition: number }, Result extends { errorCode: number }> {
   items: readonly Item[];
   /** Asks one leader; results in the order of `items`. */
-  ask(broker: Broker, items: (Item & { topicId: string })[], context: CallContext): Promise<Result[]>;
+  ask(
+    broker: Broker,
+    items: (Item & { topicId: string })[],
+    context: CallContext,
+  ): Promise<{ partitions: Result[]; phases?: Phases | undefined }>;
   /** What the client must be allowed to do with each topic. */
   needs?: AclOperation;
   failed(item: Item, error: KafkaErrorCode): Result;
@@ -52,18 +59,23 @@ export async function perLeader<
   await Promise.all(
     [...groupByNode(routed, ({ leaderId }) => leaderId)].map(([leaderId, asked]) =>
       askLeader(call, gateway, leaderId, asked, {
-        ask: (broker) =>
-          api.ask(
-            broker,
-            asked.map(({ item }) => item),
-            context,
-          ),
+        async ask(broker, hop) {
+          const items = asked.map(({ item }) => item);
+          const { partitions, phases } = await api.ask(broker, items, context);
+          hop.end(phases);
+          return partitions;
+        },
         missing: ({ item }) => api.failed(item, KafkaError.UNKNOWN_SERVER_ERROR),
         failed: ({ item }, unavailable, error) =>
           api.failed(item, unavailable ? KafkaError.NOT_LEADER_OR_FOLLOWER : codeOf(error)),
       }),
     ),
   );
+  const failed = entries.find(({ result }) => isFailure(call, result!.errorCode));
+  if (failed !== undefined) {
+    const nodeId = failed.leaderId < 0 ? gateway.context.nodeId : failed.leaderId;
+    noteFailure(call, failed.result!.errorCode, failed.item.topic, nodeId);
+  }
   return entries.map(({ result }) => result!);
 }
 

@@ -17,6 +17,7 @@ import type { Gateway } from "../gateway";
 import { type Call, callContext } from "../requests/call";
 import { changeRecoveryMs } from "../routing/forward";
 import { offerDenial, withVisibleOffers } from "./offer-permissions";
+import { waitForController } from "../requests/waits";
 
 type Validating = { readonly validateOnly?: boolean | undefined };
 
@@ -82,10 +83,11 @@ async function withMeasuredUsage(
 ): Promise<TenantDescription[]> {
   if (tenants.length === 0) return tenants;
   const { peers, nodeId } = gateway.context;
-  const { elsewhere = [] } = await peers
+  const asking = peers
     .controller()
     .exchangeTenantUsage({ nodeId, own: [] }, callContext(call, gateway, USAGE_WAIT_MS))
     .catch(() => ({ elsewhere: undefined }));
+  const { elsewhere = [] } = await waitForController(call, gateway.context, asking);
   const totals = elsewhere.map(({ limit, amounts }) => ({
     limit,
     byTenant: new Map(amounts.map((each) => [each.tenant, each.value])),
@@ -142,7 +144,7 @@ async function store(call: Call, gateway: Gateway, change: (TenantChange | Offer
   try {
     const request = { change: JSON.stringify(change), validateOnly: change.validateOnly === true };
     const context = { ...callContext(call, gateway, WAIT_MS), recoveryMs: changeRecoveryMs };
-    const reply = await peers.controller().changeTenant(request, context);
+    const reply = await waitForController(call, gateway.context, peers.controller().changeTenant(request, context));
     if (reply.errorCode === KafkaError.NOT_CONTROLLER) return noResponse;
     await observer.waitFor(reply.metadataOffset, WAIT_MS);
     return { errorCode: reply.errorCode, errorMessage: reply.errorMessage };

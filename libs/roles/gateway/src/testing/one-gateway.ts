@@ -18,6 +18,7 @@ import { createTestTelemetry, noTracing, type Metrics, type Tracing } from "@mol
 import { anonymousAt, type Identity } from "../connections/identity";
 import type { AdvertisePolicy } from "../advertise";
 import type { ResponseFrame } from "../requests/call";
+import type { Channel } from "../requests/channel";
 import { dispatch } from "../requests/dispatch";
 import { Gateway } from "../gateway";
 import { RequestMetrics } from "../requests/request-metrics";
@@ -105,6 +106,7 @@ interface GatewayParts {
   tracing?: Tracing;
   metrics?: Metrics;
   access?: RoleContext["access"];
+  channel?: Channel;
   /** Who sends the requests. */
   identity?: Identity;
 }
@@ -115,7 +117,15 @@ export function startGateway(
   policy: AdvertisePolicy = { kind: "ports", listener: "PLAINTEXT", own: { host: "gw", port: 9092 } },
   memory: ExchangeMemory = noMemory,
   known: MetadataImage = image(),
-  { monotonicMs = () => 0, overrides, tracing = noTracing, access = openAccess, identity, ...parts }: GatewayParts = {},
+  {
+    monotonicMs = () => 0,
+    overrides,
+    tracing = noTracing,
+    access = openAccess,
+    identity,
+    channel = { mute: () => undefined },
+    ...parts
+  }: GatewayParts = {},
 ) {
   const telemetry = { ...createTestTelemetry(), tracing, ...parts };
   const waitFor = (offset: number) => brokers.waitForMetadata!(offset);
@@ -171,7 +181,7 @@ export function startGateway(
       targetNode,
       signal: new AbortController().signal,
       memory,
-      channel: { mute: () => undefined },
+      channel,
     };
     return dispatch(writer.toBytes(), origin, gateway, metrics);
   };

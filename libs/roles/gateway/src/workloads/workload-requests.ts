@@ -18,12 +18,14 @@ import type { Call } from "../requests/call";
 import { authorizedChange, denialOf } from "./ownership";
 import { type May, permissionsOf, permittedDeclaration, permittedIncident, permittedReport } from "./permitted";
 import { visibleWorkloads } from "./visible-workloads";
+import { waitForController } from "../requests/waits";
 
 const { NONE, POLICY_VIOLATION, TOPIC_AUTHORIZATION_FAILED } = KafkaError;
 const AUDITED: ReadonlySet<WorkloadChange["action"]> = new Set([...ADMINISTRATOR_ACTIONS, "acknowledge", "resolve"]);
 
 /** Keeps the periodic report of a service, such as Connect, and stores the changes of workload records that follow from it. */
-export async function handleServiceReport({ requester }: Call, gateway: Gateway, request: ServiceReport) {
+export async function handleServiceReport(call: Call, gateway: Gateway, request: ServiceReport) {
+  const { requester } = call;
   const author = { principal: requester.principal, may: permissionsOf(requester, gateway.access) };
   const report = permittedReport(request, author.may);
   const service = { kind: report.kind, name: report.groupId };
@@ -35,7 +37,7 @@ export async function handleServiceReport({ requester }: Call, gateway: Gateway,
     .filter((each) => report.isStopped || hasEffect(each, gateway))
     .flatMap((each) => authorizedChange(each, author, gateway.image) ?? []);
   // The next report repeats what could not be stored.
-  const { errorCode, errorMessage } = await storeWorkloadChanges(gateway.context, requester.principal, changes);
+  const { errorCode, errorMessage } = await store(call, gateway, changes);
   if (errorCode === POLICY_VIOLATION) gateway.pipeline.noteUnstored(errorMessage);
   return { unknownTags: [responseTag("serviceReport", true)] };
 }
@@ -51,7 +53,7 @@ export async function handleWorkloadRequest(call: Call, gateway: Gateway, reques
   if (change === undefined) return denied(request.workload);
   // This gateway's metadata may be stale, so it only skips the change that running workloads keep repeating.
   const isRedundant = change.action === "declare" && change.ifAbsent && !hasEffect(change, gateway);
-  const outcome = await storeWorkloadChanges(gateway.context, principal, isRedundant ? [] : [change]);
+  const outcome = await store(call, gateway, isRedundant ? [] : [change]);
   if (outcome.errorCode === POLICY_VIOLATION) gateway.pipeline.noteUnstored(outcome.errorMessage);
   if (outcome.errorCode !== NONE) return outcome;
   if (AUDITED.has(change.action)) {
@@ -85,4 +87,9 @@ function permittedChange(change: WorkloadChange, may: May, { image }: Gateway): 
 function hasEffect(change: WorkloadChange, { image }: Gateway): boolean {
   const before = workloadOf(image, change.workload);
   return workloadAfter(before, change, { principal: "", nowMs: 0 }) !== before;
+}
+
+function store(call: Call, { context }: Gateway, changes: readonly WorkloadChange[]) {
+  const storing = storeWorkloadChanges(context, call.requester.principal, changes);
+  return changes.length === 0 ? storing : waitForController(call, context, storing);
 }

@@ -1,7 +1,7 @@
 // Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
 import type { EmbeddedSizes, TwoPasses } from "../codec";
 import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, FollowedPartition, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
-import type { Confinement, Frame, KafkaAnswer, KafkaCall, Kernel, Parcel, Phases, SampledRecord, SampledRecords } from "./moldau/v1/common";
+import type { Confinement, Frame, KafkaAnswer, KafkaCall, Kernel, Parcel, Phases, SampledRecord, SampledRecords, Verification } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
 import type { AcquiredRange, ReclaimedJob, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
 import { WireReader, bytesFieldSize, delimitedSize, numberFieldSize, optionalFieldSize, stringFieldSize, writeBytesField, writeDelimited, writeNumberField, writeOptionalField, writeStringField, writeVarint } from "../wire";
@@ -343,8 +343,10 @@ function sizePhases(message: Phases, sizes: EmbeddedSizes): number {
     numberFieldSize(message.replicationUs) +
     numberFieldSize(message.appendUs) +
     numberFieldSize(message.peerId) +
-    numberFieldSize(message.downloadAgeUs);
+    numberFieldSize(message.downloadAgeUs) +
+    optionalFieldSize(message.quorumUs, 2);
   if (message.append !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.append, sizes)));
+  if (message.verification !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeVerification(message.verification, sizes)));
   return size;
 }
 
@@ -367,6 +369,12 @@ function writePhases(message: Phases, target: Buffer, position: number, sizes: E
     position = writePhases(message.append, target, position, sizes);
   }
   position = writeNumberField(target, position, 0x70, message.downloadAgeUs);
+  if (message.verification !== undefined) {
+    position = writeVarint(target, position, 0x7a);
+    position = writeVarint(target, position, sizes.next());
+    position = writeVerification(message.verification, target, position, sizes);
+  }
+  position = writeOptionalField(target, position, 0x80, message.quorumUs);
   return position;
 }
 
@@ -386,6 +394,8 @@ function readPhases(reader: WireReader): Phases {
     peerId: 0,
     append: undefined,
     downloadAgeUs: 0,
+    verification: undefined,
+    quorumUs: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
     if (tag === 0x08) message.totalUs = reader.int64();
@@ -406,6 +416,49 @@ function readPhases(reader: WireReader): Phases {
       reader.leave(outer);
     }
     else if (tag === 0x70) message.downloadAgeUs = reader.int64();
+    else if (tag === 0x7a) {
+      const outer = reader.enter();
+      message.verification = readVerification(reader);
+      reader.leave(outer);
+    }
+    else if (tag === 0x80) message.quorumUs = reader.int64();
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeVerification(message: Verification, sizes: EmbeddedSizes): number {
+  let size = numberFieldSize(message.totalUs) +
+    numberFieldSize(message.coordinatorId);
+  if (message.phases !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizePhases(message.phases, sizes)));
+  return size;
+}
+
+function writeVerification(message: Verification, target: Buffer, position: number, sizes: EmbeddedSizes): number {
+  position = writeNumberField(target, position, 0x08, message.totalUs);
+  position = writeNumberField(target, position, 0x10, message.coordinatorId);
+  if (message.phases !== undefined) {
+    position = writeVarint(target, position, 0x1a);
+    position = writeVarint(target, position, sizes.next());
+    position = writePhases(message.phases, target, position, sizes);
+  }
+  return position;
+}
+
+function readVerification(reader: WireReader): Verification {
+  const message: Verification = {
+    totalUs: 0,
+    coordinatorId: 0,
+    phases: undefined,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.totalUs = reader.int64();
+    else if (tag === 0x10) message.coordinatorId = reader.int32();
+    else if (tag === 0x1a) {
+      const outer = reader.enter();
+      message.phases = readPhases(reader);
+      reader.leave(outer);
+    }
     else reader.skip(tag);
   }
   return message;

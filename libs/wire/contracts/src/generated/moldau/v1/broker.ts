@@ -290,6 +290,7 @@ export interface OffsetsPartition {
 
 export interface OffsetsReply {
   partitions: OffsetsResult[];
+  phases?: Phases | undefined;
 }
 
 export interface OffsetsResult {
@@ -315,6 +316,7 @@ export interface EpochEndPartition {
 
 export interface EpochEndsReply {
   partitions: EpochEndResult[];
+  phases?: Phases | undefined;
 }
 
 export interface EpochEndResult {
@@ -341,6 +343,7 @@ export interface DeleteRecordsPartition {
 
 export interface DeleteRecordsReply {
   partitions: DeleteRecordsResult[];
+  phases?: Phases | undefined;
 }
 
 export interface DeleteRecordsResult {
@@ -365,6 +368,7 @@ export interface UploadRequest {
 
 export interface DescribeLogDirsReply {
   dirs: LogDir[];
+  phases?: Phases | undefined;
 }
 
 export interface LogDir {
@@ -426,6 +430,7 @@ export interface AlterReplicaLogDir {
 export interface AlterReplicaLogDirsReply {
   /** In the order of the request. */
   errorCodes: number[];
+  phases?: Phases | undefined;
 }
 
 export interface DescribeReplicasRequest {
@@ -546,6 +551,7 @@ export interface DescribeProducersRequest {
 
 export interface DescribeProducersReply {
   partitions: ProducersOfPartition[];
+  phases?: Phases | undefined;
 }
 
 export interface ProducersOfPartition {
@@ -2868,13 +2874,16 @@ export const OffsetsPartition: MessageFns<OffsetsPartition> = {
 };
 
 function createBaseOffsetsReply(): OffsetsReply {
-  return { partitions: [] };
+  return { partitions: [], phases: undefined };
 }
 
 export const OffsetsReply: MessageFns<OffsetsReply> = {
   encode(message: OffsetsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       OffsetsResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -2898,6 +2907,14 @@ export const OffsetsReply: MessageFns<OffsetsReply> = {
             }
 
             message.partitions.push(OffsetsResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -3151,13 +3168,16 @@ export const EpochEndPartition: MessageFns<EpochEndPartition> = {
 };
 
 function createBaseEpochEndsReply(): EpochEndsReply {
-  return { partitions: [] };
+  return { partitions: [], phases: undefined };
 }
 
 export const EpochEndsReply: MessageFns<EpochEndsReply> = {
   encode(message: EpochEndsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       EpochEndResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -3181,6 +3201,14 @@ export const EpochEndsReply: MessageFns<EpochEndsReply> = {
             }
 
             message.partitions.push(EpochEndResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -3423,13 +3451,16 @@ export const DeleteRecordsPartition: MessageFns<DeleteRecordsPartition> = {
 };
 
 function createBaseDeleteRecordsReply(): DeleteRecordsReply {
-  return { partitions: [] };
+  return { partitions: [], phases: undefined };
 }
 
 export const DeleteRecordsReply: MessageFns<DeleteRecordsReply> = {
   encode(message: DeleteRecordsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       DeleteRecordsResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -3453,6 +3484,14 @@ export const DeleteRecordsReply: MessageFns<DeleteRecordsReply> = {
             }
 
             message.partitions.push(DeleteRecordsResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -3662,13 +3701,16 @@ export const UploadRequest: MessageFns<UploadRequest> = {
 };
 
 function createBaseDescribeLogDirsReply(): DescribeLogDirsReply {
-  return { dirs: [] };
+  return { dirs: [], phases: undefined };
 }
 
 export const DescribeLogDirsReply: MessageFns<DescribeLogDirsReply> = {
   encode(message: DescribeLogDirsReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.dirs) {
       LogDir.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -3692,6 +3734,14 @@ export const DescribeLogDirsReply: MessageFns<DescribeLogDirsReply> = {
             }
 
             message.dirs.push(LogDir.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -4139,7 +4189,7 @@ export const AlterReplicaLogDir: MessageFns<AlterReplicaLogDir> = {
 };
 
 function createBaseAlterReplicaLogDirsReply(): AlterReplicaLogDirsReply {
-  return { errorCodes: [] };
+  return { errorCodes: [], phases: undefined };
 }
 
 export const AlterReplicaLogDirsReply: MessageFns<AlterReplicaLogDirsReply> = {
@@ -4150,6 +4200,9 @@ export const AlterReplicaLogDirsReply: MessageFns<AlterReplicaLogDirsReply> = {
         writer.int32(v);
       }
       writer.join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -4184,6 +4237,14 @@ export const AlterReplicaLogDirsReply: MessageFns<AlterReplicaLogDirsReply> = {
             }
 
             break;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
+            continue;
           }
         }
         if ((tag & 7) === 4 || tag === 0) {
@@ -5331,13 +5392,16 @@ export const DescribeProducersRequest: MessageFns<DescribeProducersRequest> = {
 };
 
 function createBaseDescribeProducersReply(): DescribeProducersReply {
-  return { partitions: [] };
+  return { partitions: [], phases: undefined };
 }
 
 export const DescribeProducersReply: MessageFns<DescribeProducersReply> = {
   encode(message: DescribeProducersReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       ProducersOfPartition.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -5361,6 +5425,14 @@ export const DescribeProducersReply: MessageFns<DescribeProducersReply> = {
             }
 
             message.partitions.push(ProducersOfPartition.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }

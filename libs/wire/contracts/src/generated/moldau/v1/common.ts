@@ -93,12 +93,12 @@ export interface Phases {
   diskUs: number;
   /** Waiting as the client has requested: for new records, or for the other members of a group. */
   idleUs: number;
-  /** Waiting for a download from tiered storage. */
+  /** Waiting for tiered storage, usually for a download. */
   downloadUs: number;
   /** A written batch waited for the leader's sync, or for its followers: the whole wait counts for the one that came last. */
   syncUs: number;
   replicationUs: number;
-  /** A coordinator's append to its shard. */
+  /** A coordinator's append to its shard, or its wait for the markers of a transaction. */
   appendUs: number;
   /** The follower of `replication_us`, or the partition leader of `append_us` (-1 if there was none). */
   peerId: number;
@@ -108,6 +108,21 @@ export interface Phases {
     | undefined;
   /** The age of a download for which the reader got no records. It outlasts the read, since the reader tries again. */
   downloadAgeUs: number;
+  /** Set for the first batch of a transaction in a partition. It lies between `validate_us` and `disk_us`. */
+  verification?:
+    | Verification
+    | undefined;
+  /** The controller's metadata quorum was committing this change or earlier ones. */
+  quorumUs?: number | undefined;
+}
+
+/** A leader's wait until the coordinator has confirmed that the partition is part of a transaction. */
+export interface Verification {
+  totalUs: number;
+  /** -1 if the transaction had none. */
+  coordinatorId: number;
+  /** The coordinator's last reply. */
+  phases?: Phases | undefined;
 }
 
 /**
@@ -194,6 +209,7 @@ export interface TransactionMarker {
 export interface WriteMarkersReply {
   /** In the order of the request. */
   markers: MarkerResult[];
+  phases?: Phases | undefined;
 }
 
 export interface MarkerResult {
@@ -559,6 +575,8 @@ function createBasePhases(): Phases {
     peerId: 0,
     append: undefined,
     downloadAgeUs: 0,
+    verification: undefined,
+    quorumUs: undefined,
   };
 }
 
@@ -605,6 +623,12 @@ export const Phases: MessageFns<Phases> = {
     }
     if (message.downloadAgeUs !== 0) {
       writer.uint32(112).int64(message.downloadAgeUs);
+    }
+    if (message.verification !== undefined) {
+      Verification.encode(message.verification, writer.uint32(122).fork()).join();
+    }
+    if (message.quorumUs !== undefined) {
+      writer.uint32(128).int64(message.quorumUs);
     }
     return writer;
   },
@@ -732,6 +756,90 @@ export const Phases: MessageFns<Phases> = {
             }
 
             message.downloadAgeUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 15: {
+            if (tag !== 122) {
+              break;
+            }
+
+            message.verification = Verification.decode(reader, reader.uint32());
+            continue;
+          }
+          case 16: {
+            if (tag !== 128) {
+              break;
+            }
+
+            message.quorumUs = longToNumber(reader.int64());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseVerification(): Verification {
+  return { totalUs: 0, coordinatorId: 0, phases: undefined };
+}
+
+export const Verification: MessageFns<Verification> = {
+  encode(message: Verification, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.totalUs !== 0) {
+      writer.uint32(8).int64(message.totalUs);
+    }
+    if (message.coordinatorId !== 0) {
+      writer.uint32(16).int32(message.coordinatorId);
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(26).fork()).join();
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): Verification {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseVerification();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.totalUs = longToNumber(reader.int64());
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.coordinatorId = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 26) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
@@ -1401,13 +1509,16 @@ export const TransactionMarker: MessageFns<TransactionMarker> = {
 };
 
 function createBaseWriteMarkersReply(): WriteMarkersReply {
-  return { markers: [] };
+  return { markers: [], phases: undefined };
 }
 
 export const WriteMarkersReply: MessageFns<WriteMarkersReply> = {
   encode(message: WriteMarkersReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.markers) {
       MarkerResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -1431,6 +1542,14 @@ export const WriteMarkersReply: MessageFns<WriteMarkersReply> = {
             }
 
             message.markers.push(MarkerResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }

@@ -11,6 +11,7 @@ import {
   KafkaAnswer,
   KafkaCall,
   PartitionResult,
+  Phases,
   TopicPartitionRef,
   WriteMarkersReply,
   WriteMarkersRequest,
@@ -80,6 +81,7 @@ export interface VerifyTransactionRequest {
 
 export interface VerifyTransactionReply {
   partitions: PartitionResult[];
+  phases?: Phases | undefined;
 }
 
 function createBaseFindTransactionsRequest(): FindTransactionsRequest {
@@ -725,13 +727,16 @@ export const VerifyTransactionRequest: MessageFns<VerifyTransactionRequest> = {
 };
 
 function createBaseVerifyTransactionReply(): VerifyTransactionReply {
-  return { partitions: [] };
+  return { partitions: [], phases: undefined };
 }
 
 export const VerifyTransactionReply: MessageFns<VerifyTransactionReply> = {
   encode(message: VerifyTransactionReply, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
     for (const v of message.partitions) {
       PartitionResult.encode(v!, writer.uint32(10).fork()).join();
+    }
+    if (message.phases !== undefined) {
+      Phases.encode(message.phases, writer.uint32(18).fork()).join();
     }
     return writer;
   },
@@ -755,6 +760,14 @@ export const VerifyTransactionReply: MessageFns<VerifyTransactionReply> = {
             }
 
             message.partitions.push(PartitionResult.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 2: {
+            if (tag !== 18) {
+              break;
+            }
+
+            message.phases = Phases.decode(reader, reader.uint32());
             continue;
           }
         }
