@@ -116,6 +116,17 @@ export function mysqlIncidents(worker: Worker): void {
     await until("no incident is open", async () => (await worker.incidentsOf(db.source)()).length === 0);
   });
 
+  test("without a snapshot, a cascade is repaired in the rows that the topic has", async () => {
+    await using db = await scene("partial", FAMILY);
+    await db.capture({ "snapshot.mode": "no_data" });
+    await db.copy();
+    await until("the source has started", async () => (await worker.api.offsets(db.source)).length > 0);
+    await db.query("INSERT INTO t VALUES (4, 1), (5, 2)");
+    await db.untilCopied("id", ["4", "5"]);
+    await db.query("DELETE FROM p WHERE id = 1");
+    await db.untilCopied("id", ["5"]);
+  });
+
   test("a cascade that several tasks cannot order", async () => {
     await using db = await scene("unordered", FAMILY);
     await db.capture(CASCADES);

@@ -79,7 +79,9 @@ export async function findDifference(
   options: DifferenceOptions,
 ): Promise<TopicDifference> {
   const ignored = ignoredKindsOf(source, options);
-  const extent = ignored.size === 0 && allowsExtents(source) ? options.extent : undefined;
+  // New columns write all rows, while references find only the rows that the topic has.
+  const fitsExtent = options.extent?.kind === "references" ? !ignored.has("different") : ignored.size === 0;
+  const extent = fitsExtent && allowsExtents(source) ? options.extent : undefined;
   if (extent?.kind === "new-columns" && source.isCapture) return ALL_ROWS;
   if (options.extent?.kind === "references" && options.extent.references.length === 0) return NO_DIFFERENCE;
   const table = await openQuietly(source, options.name);
@@ -123,7 +125,8 @@ export async function findDifference(
     hasNewKey: found.hasNewKey,
     remainingRows: source.isCapture ? undefined : remainingRowsOf({ found, keepsRows }),
     keys: keys && found.listedKeys,
-    referring: found.referring,
+    // A row that the topic leaves out can have children whose topic has them.
+    referring: ignored.size === 0 ? found.referring : undefined,
     async includes(row) {
       const transformed = keys && source.transform(row);
       if (!transformed) return keys === undefined;
