@@ -9,7 +9,7 @@ import { database, moldau, ROWS, SCHEMA, type Site, WAIT } from "./site";
 export function captureTests(site: Site): void {
   const { copy, incidentsOf, statesOf } = site;
 
-  test("with Avro, only the migration that has changed rows is an incident", async () => {
+  test("with Avro, a migration that has changed rows is repaired", async () => {
     const from = await database(site.postgres, "app");
     await from.query(`${SCHEMA}; ${ROWS}`);
     await site.api.put("app", {

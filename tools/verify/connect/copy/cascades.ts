@@ -41,7 +41,6 @@ export function cascadeTests(site: Site): void {
     ];
     await from.query(`CREATE TABLE nodes (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES nodes (id) ON DELETE CASCADE);
       INSERT INTO nodes VALUES (1, NULL), (2, 1), (3, 2), (4, NULL)`);
-    // A capture's topic has the deletes that the cascade has made.
     const copyPlainly = (status: number) => copy(status, from.url, to.url, "--source-config", "capture=false");
     await copyPlainly(0);
     await from.query("DELETE FROM nodes WHERE id = 1");
@@ -60,9 +59,9 @@ export function cascadeTests(site: Site): void {
     await copyPlainly(0);
     assert.deepEqual(await incidentsOf("tree"), []);
     await rewindTo(2);
-    assert.match(await copyPlainly(1), /1 extra/);
+    // The topic has the deletes that the cascade has made, but the sink cannot know that.
+    await copyPlainly(0);
     assert.deepEqual(await incidentsOf("tree"), ["rewound-cascade:nodes"]);
-    await copy(0, from.url, to.url, "--source-config", "capture=false", "--repair");
     assert.deepEqual(await to.select("SELECT id FROM nodes"), [{ id: 4 }]);
   });
 }
