@@ -149,13 +149,14 @@ it("warns while a capture writes no marks", async () => {
   await warns("silent", undefined);
 });
 
-it("warns while a capture leaves a table out", async () => {
+it("rejects reads of a view while a capture leaves its table out", async () => {
   const database = await new Database(fixture, sql, "renamed").create(["former", "kept"]);
   await sql.run("CREATE VIEW frozen AS SELECT COUNT(*) AS n FROM former;");
   await warns("frozen", undefined);
   const value = '{"capture":"renamed","offsets":{"renamed.kept":[0]},"stale":{}}';
   await fixture.producer.send({ topic: "renamed-commits", key: "mark", value });
-  for (const name of ["former", "frozen"]) await warns(name, "no longer writes renamed.former");
+  await warns("former", "no longer writes renamed.former");
+  await expect(sql.rows("SELECT * FROM frozen;")).rejects.toThrow("no longer writes renamed.former");
   await warns("kept", undefined);
   await database.commit();
   await warns("frozen", undefined);
@@ -188,7 +189,7 @@ it("computes a view again that has missed deletes, or whose source has gained pa
   await returns("SELECT * FROM worth;", [[6]]);
   const { id } = await sql.writerOf("OPEN");
   await sql.run(`PAUSE ${id};`);
-  await eventually(async () => expect(await other.warningOf("SELECT * FROM open;")).toContain("paused"));
+  await eventually(() => expect(other.rows("SELECT * FROM worth;")).rejects.toThrow("is paused"));
   await database.write("carts", [1], [2]);
   await eventually(async () => {
     await database.write("carts", [3, 4]);

@@ -13,6 +13,7 @@ const runPrinted = (message: string) => sql.run(`${/moldau sql -e '(.*)'`/.exec(
 it("a record that cannot be read", async () => {
   await sql.run(`
     CREATE STREAM visits (page STRING) WITH (kafka_topic='visits', partitions=1, value_format='JSON');
+    SET 'ksql.fail.on.deserialization.error' = 'false';
     CREATE STREAM pages AS SELECT page FROM visits;`);
   await fixture.producer.send({ topic: "visits", value: "{" });
   await remedied("invalid_row", incidentsOf("PAGES"), runPrinted);

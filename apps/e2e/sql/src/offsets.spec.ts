@@ -58,19 +58,21 @@ it("keeps its warnings on another server, until RESUME of the running query", as
     "CREATE SOURCE TABLE stock (k STRING PRIMARY KEY, n INT) WITH (kafka_topic='stock', partitions=2, value_format='JSON');",
   );
   const row = { topic: "stock", key: "a" };
-  const expectStock = (n: number | null) =>
+  const expectStock = (n: number) =>
     eventually(async () => expect(await sql.rows("SELECT n FROM stock;")).toEqual([[n]]));
-  await fixture.producer.send({ ...row, partition: 0, value: '{"n":"x"}' });
-  await expectStock(null);
+  await fixture.producer.send({ ...row, partition: 0, value: '{"n":0}' });
+  await expectStock(0);
+  await fixture.producer.send({ ...row, partition: 1, value: '{"n":1}', timestampMs: 1 });
+  await expectStock(1);
+  expect(await sql.warningOf("SELECT n FROM stock;")).toContain("may disagree with its topics");
+  const expectInvalid = () => eventually(() => expect(sql.rows("SELECT n FROM stock;")).rejects.toThrow("stock-0"));
+  await fixture.producer.send({ ...row, key: "b", partition: 0, value: '{"n":"x"}' });
+  await expectInvalid();
   await server.close();
   server = await fixture.start("c", { logsRecords: true });
   sql = new SqlCaller(server.url);
   await expectWarning("may disagree with its topics");
-  await expectStock(null);
-  expect(await sql.warningOf("SELECT n FROM stock;")).toContain("has met invalid records");
-  await fixture.producer.send({ ...row, partition: 1, value: '{"n":1}', timestampMs: 1 });
-  await expectStock(1);
-  expect(await sql.warningOf("SELECT n FROM stock;")).toContain("may disagree with its topics");
+  await expectInvalid();
 
   const { id } = await sql.writerOf("COPIED");
   expect(JSON.stringify(await sql.run(`PAUSE ${id}; RESUME ${id}; EXPLAIN ${id};`))).toContain("by another program");
@@ -98,6 +100,7 @@ it("shares incidents with the cluster in both directions, until they are acknowl
   const { admin, producer } = fixture;
   await sql.run(`
     CREATE STREAM visits (page STRING) WITH (kafka_topic='visits', partitions=1, value_format='JSON');
+    SET 'ksql.fail.on.deserialization.error' = 'false';
     CREATE TABLE views AS SELECT page, COUNT(*) AS n FROM visits GROUP BY page;`);
   const warning = async () => (await sql.warningOf("SELECT n FROM views;")) ?? "";
   const record = async () => (await admin.describeWorkloads())!.workloads.find(({ name }) => name.includes("VIEWS"))!;

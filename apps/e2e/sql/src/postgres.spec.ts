@@ -233,20 +233,23 @@ it.each([
   expect(String(await buffer(raw(...packets)))).toContain(message);
 });
 
-it("sends a notice for a view that is out of date, and tells a prepared statement that its view has changed", async () => {
+it("sends a notice for a table that is out of date, fails for such a view, and tells a prepared statement that its view has changed", async () => {
   const notices: unknown[] = [];
   client.on("notice", ({ severity, message }) => notices.push([severity, message]));
   await sql.run("CREATE VIEW shares AS SELECT id, 1 / id AS share FROM customers;");
   await rows("SELECT * FROM shares");
-  await sql.run(`PAUSE ${(await sql.writerOf("SHARES")).id};`);
   const prepared = { name: "shares", text: "SELECT * FROM shares" };
+  await client.query(prepared);
+  await sql.run("CREATE TABLE resting AS SELECT id, name FROM customers;");
+  await sql.run(`PAUSE ${(await sql.writerOf("SHARES")).id}; PAUSE ${(await sql.writerOf("RESTING")).id};`);
+  await eventually(() => expect(client.query(prepared)).rejects.toMatchObject({ code: "55000" }));
   await eventually(async () => {
-    await client.query(prepared);
+    await rows("SELECT * FROM resting");
     expect(notices).toContainEqual(["WARNING", expect.stringContaining("is paused")]);
   });
   await sql.run("DROP VIEW shares; CREATE VIEW shares WITH (kafka_topic='other') AS SELECT id, name FROM customers;");
   await expect(client.query(prepared)).rejects.toMatchObject({ code: "0A000", routine: "RevalidateCachedQuery" });
-  await sql.run("DROP VIEW shares;");
+  await sql.run("DROP VIEW shares; DROP TABLE resting;");
 });
 
 describe("definitions of views", () => {
@@ -287,6 +290,23 @@ describe("definitions of views", () => {
     expect(await views()).toEqual(["a", "customers", "names"]);
     await eventually(async () => expect(await rows("SELECT * FROM marts.a")).toEqual([[2, 3]]));
     await client.query("DROP VIEW marts.a");
+  });
+
+  it("take effect together, or not at all", async () => {
+    await client.query("BEGIN; DROP VIEW marts.names; CREATE VIEW marts.taken AS SELECT id FROM customers");
+    await sql.run("CREATE VIEW marts.taken AS SELECT name FROM customers;");
+    await expect(client.query("COMMIT")).rejects.toMatchObject({ code: "42P07" });
+    expect(await views()).toEqual(["customers", "names", "taken"]);
+
+    let isCommitted = false;
+    const swap = "BEGIN; DROP VIEW marts.taken; CREATE VIEW marts.taken AS SELECT max(id) FROM customers; COMMIT";
+    const committing = client.query(swap).finally(() => (isCommitted = true));
+    while (!isCommitted) await sql.run("DESCRIBE `MARTS.TAKEN`;");
+    await committing;
+    await eventually(async () =>
+      expect(await rows("SELECT * FROM marts.taken")).toEqual(await rows("SELECT max(id) FROM customers")),
+    );
+    await client.query("DROP VIEW marts.taken");
   });
 
   it("keep the readers of a renamed view, and drop them with CASCADE", async () => {

@@ -76,7 +76,8 @@ describe("a record that cannot be read", () => {
   });
 
   it("is reported among the rows on request, at once in a push query", async () => {
-    const body = { sql: "SELECT n FROM mixed EMIT CHANGES LIMIT 1;", properties: { "auto.offset.reset": "earliest" } };
+    const properties = { "auto.offset.reset": "earliest", "ksql.fail.on.deserialization.error": false };
+    const body = { sql: "SELECT n FROM mixed EMIT CHANGES LIMIT 1;", properties };
     const items = await itemsOf(await post("/query-stream", body, { "moldau-inline-warnings": "true" }));
     const warningWith = (text: string) => ({ warning: expect.stringContaining(text) as string });
     expect(items.slice(1)).toEqual([warningWith(skipped), [1], warningWith("all 2 errors")]);

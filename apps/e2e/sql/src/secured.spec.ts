@@ -249,7 +249,7 @@ it("shares a table between the views of two users, and suspends only that of the
   );
   await pay(2);
   await eventually(async () => expect(await sumOf("alice")).toEqual([[2]]));
-  expect(await sumOf("bob")).toEqual([[1]]);
+  await expect(sumOf("bob")).rejects.toThrow("has failed");
   await fixture.admin.createAcls([bobReadsPay]);
   await eventually(async () => expect(await sumOf("bob")).toEqual([[2]]));
 });

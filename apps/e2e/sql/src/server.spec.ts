@@ -98,9 +98,11 @@ it("serves HTTP/2 on the same port", async () => {
   session.close();
 });
 
-it("logs the records that cannot be read or written, and continues", async () => {
+it("logs the records that cannot be read or written, and continues on request", async () => {
   await fixture.admin.createTopic({ name: "small", configs: { "max.message.bytes": "1000" } });
   await sql.run(`
+    SET 'ksql.fail.on.deserialization.error' = 'false';
+    SET 'moldau.fail.on.expression.error' = 'false';
     CREATE STREAM notes (text STRING, sent BIGINT) WITH (kafka_topic='notes', partitions=1, value_format='JSON');
     CREATE STREAM copies WITH (kafka_topic='small', timestamp='sent') AS SELECT * FROM notes;`);
   const notes = [
@@ -130,6 +132,7 @@ it("does not log the errors of queries on the log, or on a copy of it", async ()
   const logged = () => sql.rows("SELECT COUNT(*) FROM ksql_processing_log WHERE query_id != 'transient';");
   const before = await logged();
   await sql.run(`
+    SET 'moldau.fail.on.expression.error' = 'false';
     CREATE STREAM entries AS SELECT source_offset FROM ksql_processing_log;
     CREATE STREAM failing AS SELECT source_offset / 0 FROM entries;`);
   await sql.rows("SELECT * FROM failing EMIT CHANGES LIMIT 3;");

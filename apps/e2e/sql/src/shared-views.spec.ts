@@ -132,12 +132,10 @@ it("continues beside a view that is paused or cannot be written, also with its s
   await database.write("items", [1], [2, 1000]);
   await database.commit();
   await returns(sql, "SELECT * FROM largest;", [[1000]]);
-  await warns(sql, "narrow", "NARROW");
+  await eventually(() => expect(sql.rows("SELECT * FROM narrow;")).rejects.toThrow(/NARROW.* has failed/));
   expect(JSON.stringify(await sql.run(`EXPLAIN ${(await sql.writerOf("NARROW")).id};`))).toContain("cannot be written");
-  expect([await sql.rows("SELECT * FROM resting;"), await sql.rows("SELECT * FROM longest;")]).toEqual([
-    [[1, 1]],
-    [[1]],
-  ]);
+  await expect(sql.rows("SELECT * FROM resting;")).rejects.toThrow(`is paused. Run RESUME ${id};`);
+  expect(await valuesOf("LONGEST")).toEqual(['{"N":1}']);
 
   await database.write("items", [2, 5]);
   await database.commit();
@@ -228,7 +226,7 @@ it("computes a view of release 0.5 again with the current texts, once it is in t
   const commands = (await committedRecords(fixture, topic)).filter(([key]) => key!.startsWith("command/"));
   await fixture.admin.deleteTopics([topic]);
   await eventually(() => fixture.cluster.createTopics({ [topic]: { partitions: 1, configs } }));
-  const laterFields = /,"(?:viewVersion":2|hasExtendedForms":true|followsCommits":true)/g;
+  const laterFields = /,"(?:viewVersion":2|hasExtendedForms":true|hasStrictTypes":true|followsCommits":true)/g;
   for (const [key, value] of commands)
     await fixture.producer.send({ topic, key, value: value!.replace(laterFields, "") });
   await fixture.producer.send({ topic, key: "origin", value: '{"version":1,"hasFormerMeanings":true}' });
@@ -244,6 +242,23 @@ it("computes a view of release 0.5 again with the current texts, once it is in t
   await eventually(async () => expect(await changelogsOf("aged")).toEqual([]));
   expect(await valuesOf("BIN_TAGS")).toEqual(['{"LABEL":"[5, 5]"}', '{"LABEL":"{5,5}"}']);
   expect(fixture.warnings.filter((text) => text.includes("BIN_TAGS is computed again"))).toHaveLength(1);
+});
+
+it("computes a view without sources, and keeps it through a restart", async () => {
+  const { sql, start, database } = await open("calendar", ["slots"]);
+  await sql.run(`CREATE VIEW days AS SELECT day FROM GENERATE_SERIES(1, 3) day;
+    CREATE VIEW free_days AS SELECT day FROM days EXCEPT SELECT n FROM slots;`);
+  await database.write("slots", [1, 2]);
+  await database.commit();
+  await returns(sql, "SELECT * FROM free_days ORDER BY day;", [[1], [3]]);
+  await sql.close();
+
+  const restarted = await start("a");
+  expect(await restarted.rows("SELECT COUNT(*) FROM days;")).toEqual([[3]]);
+  await database.write("slots", [2, 3]);
+  await database.commit();
+  await returns(restarted, "SELECT * FROM free_days;", [[1]]);
+  expect(await valuesOf("DAYS")).toHaveLength(3);
 });
 
 it("rejects the request of a server that reads columns with other types", async () => {
@@ -273,5 +288,6 @@ it("returns no rows of an ordinary view whose first build a restart has interrup
 
   const restarted = await start("a");
   await expect(restarted.rows("SELECT * FROM late;")).rejects.toThrow("has no result");
-  await returns(restarted, "SELECT * FROM early;", [[1]]);
+  await restarted.run(`RESUME ${(await restarted.writerOf("EARLY")).id};`);
+  await expect(restarted.rows("SELECT * FROM late;")).rejects.toThrow("has no result");
 });

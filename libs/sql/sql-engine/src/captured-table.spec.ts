@@ -1,5 +1,5 @@
 import { toBytes } from "@moldau/topology";
-import { Workbench } from "./testing/workbench";
+import { KSQL, Workbench } from "./testing/workbench";
 
 const ID = { field: "id", type: "int32" };
 const PRICE = {
@@ -56,8 +56,7 @@ it("has the columns, the types and the key of the database's table, with its upd
   expect(String(bench.lookUp("COPY", [1]))).toBe("1,7.25,1740787200000000");
   await bench.send(event("d", null));
   expect([bench.lookUp("COPY", [1]), bench.log]).toEqual([undefined, []]);
-  await bench.send(event("t", null), { key: null });
-  expect(bench.log[0]!.message).toContain("truncated");
+  await expect(bench.send(event("t", null), { key: null })).rejects.toThrow("truncated");
 });
 
 it.each(["JSON", "JSON_SR", "AVRO", "PROTOBUF", "DELIMITED"])(
@@ -71,9 +70,12 @@ it.each(["JSON", "JSON_SR", "AVRO", "PROTOBUF", "DELIMITED"])(
   },
 );
 
-it("warns of a declared column that drops microseconds", async () => {
-  const bench = await new Bench().send(event("r", ROW));
-  await bench.run(`CREATE ${TABLE.replace("WITH", "(made TIMESTAMP) WITH")}`);
+it("widens a declared column that would drop microseconds, or warns in ksqlDB's dialect", async () => {
+  const declaration = `CREATE OR REPLACE ${TABLE.replace("WITH", "(made TIMESTAMP) WITH")}`;
+  const bench = await (await new Bench().send(event("r", ROW))).run(declaration);
+  expect([bench.catalog.sources.get("T")!.columns.at(-1)!.type.kind, bench.warnings]).toEqual(["TIMESTAMP(6)", []]);
+  bench.properties = KSQL;
+  await bench.run(declaration);
   expect(bench.warnings).toEqual([expect.stringContaining("MADE drop digits")]);
 });
 
@@ -130,7 +132,7 @@ it("reads events without schemas into declared columns, and does not guess the u
     `CREATE OR REPLACE TABLE t (price DECIMAL(8, 2), made TIMESTAMP) WITH (kafka_topic='t', change_format='debezium'${more});`;
   await bench.run(declare("") + declare(", time_unit='microseconds'"));
   expect(bench.warnings).toEqual([expect.stringContaining("set TIME_UNIT")]);
-  expect(await bench.texts("T")).toEqual(["1,12.50,1740787200000"]);
+  expect(await bench.texts("T")).toEqual(["1,12.50,1740787200000000"]);
 });
 
 it("rejects a topic without keys or without change events", async () => {

@@ -27,7 +27,8 @@ import {
   SqlError,
   type WithClause,
 } from "@moldau/sql";
-import { decoderOf } from "./change-serde";
+import { decoderOf, eventTypeOf } from "./change-serde";
+import { withAllMicros } from "./exact-source";
 import { type Sample, subjectOf } from "./ports";
 import { deletesReplacedKey } from "./replaced-keys";
 import type { Role } from "./row-serde";
@@ -129,9 +130,23 @@ export async function capturedColumns(
   // Declared value columns are the complete list. Key columns that the list lacks go first, and other declared columns last.
   const listed = declaredValues.length > 0 ? declared : inferred(value?.fields ?? []);
   const all = [...inferred(keys.filter((each) => !has(listed, each))), ...listed];
-  const columns = [...all, ...declared.filter((each) => !has(all, each))].map((column): Column =>
-    has(keys, column) ? { ...column, role: "key" } : column,
-  );
+  const fields = [...(value?.fields ?? []), ...(key?.fields ?? [])];
+  const columns = [...all, ...declared.filter((each) => !has(all, each))].map((column): Column => {
+    const field = fields[indexOfField(fields, column.name)];
+    const { rejectsMicros, timeDigits = 0 } = capture.changeFormat!;
+    const needsMicros = rejectsMicros && (timeDigits > 3 || (field && cutsTimes(field.type, column.type)));
+    // A name in lower case needs no quotes in PostgreSQL.
+    const hasCapitals = field && field.name !== field.name.toLowerCase() && !declared.includes(column);
+    const isWatched =
+      isOfCapture && rejectsMicros && value?.isTyped && !has(keys, column) && !declared.includes(column);
+    return {
+      ...column,
+      ...(isWatched && field && { eventType: eventTypeOf(field) }),
+      ...(needsMicros && { type: withAllMicros(column.type) }),
+      ...(hasCapitals && capture.changeFormat!.name === "DEBEZIUM" && { spelling: field.name }),
+      ...(has(keys, column) && { role: "key" }),
+    };
+  });
   if (value) warnOfTypes(columns, { ...value, isTyped: value.isTyped || declaredValues.length > 0 }, session);
   if (value && kind === "TABLE" && !isOfCapture) warnOfLateColumns(topic, value, session);
   const hasOwnKeys = isOfCapture && capture.changeFormat?.name === "DEBEZIUM";
@@ -147,7 +162,7 @@ async function databaseOf(capture: Capture, samples: readonly Sample[], session:
   const decoder = decoderOf({ ...capture, changeFormat: { name: "CONNECT" } }, "value", session.ports.registry, fields);
   try {
     const event = await decoder.decode(sample.value!, { isKey: false, headers: sample.headers });
-    const [source] = columnReader(fields, undefined)(event) ?? [];
+    const [source] = columnReader(fields)(event) ?? [];
     return (source as readonly (string | null)[] | null | undefined)?.[0] ?? undefined;
   } catch (error) {
     if (error instanceof ValueError) return undefined;

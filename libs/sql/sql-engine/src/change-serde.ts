@@ -1,5 +1,5 @@
 // The serde that reads the keys or values of a source with a CHANGE_FORMAT as rows. It cannot write them.
-import { columnReader, ConnectDecoder, type ConnectRow, indexOfField } from "@moldau/row-formats";
+import { columnReader, ConnectDecoder, type ConnectRow, indexOfField, sqlTypeOf } from "@moldau/row-formats";
 import { type Field, type Row, ValueError } from "@moldau/rows";
 import { absentColumns, type Source, SqlError } from "@moldau/sql";
 import { isPromise, type Serde } from "@moldau/topology";
@@ -41,6 +41,27 @@ function absenceFinder(columns: readonly Field[]): (decoded: ConnectRow, values:
   };
 }
 
+/** The names of the columns that have another type in the record of a decoded row than when they were inferred. */
+export const retypedColumns = new WeakMap<Row, readonly string[]>();
+
+export function eventTypeOf({ type }: Field): string {
+  return JSON.stringify(sqlTypeOf(type));
+}
+
+/** Returns a function that lists the columns for which a record has a field of another type. */
+function retypingFinder(source: Source, columns: readonly Field[]): (decoded: ConnectRow) => readonly string[] {
+  const watched = source.columns.filter(
+    ({ name, eventType }) => eventType && columns.some((each) => each.name === name),
+  );
+  const byType = new WeakMap<object, readonly string[]>();
+  const retypedIn = ({ fields }: { readonly fields: readonly Field[] }) =>
+    watched.flatMap(({ name, eventType }) => {
+      const field = fields[indexOfField(fields, name)];
+      return field && eventTypeOf(field) !== eventType ? name : [];
+    });
+  return ({ type }) => (type ? (byType.get(type) ?? byType.set(type, retypedIn(type)).get(type)!) : []);
+}
+
 /** Returns a field of the key that is not declared. Ignoring it would merge the rows that differ only in that field. */
 function addedColumnIn({ type, row }: ConnectRow, columns: readonly Field[]): string | undefined {
   if ((type?.fields ?? Object.keys(row!)).length <= columns.length) return undefined;
@@ -57,8 +78,9 @@ export function changeSerde(
   warn?: (message: string, details: { column: string }) => void,
 ): Serde<Row | null> {
   const decoder = decoderOf(source, role, registry, columns);
-  const read = columnReader(columns, source.changeFormat!.timeDigits);
+  const read = columnReader(columns, source.changeFormat!);
   const absentIn = absenceFinder(columns);
+  const retypedIn = retypingFinder(source, columns);
   const { keySinceMs } = source.changeFormat!;
   // In the topic of a capture, a key that does not fit the columns means that the table's primary key has changed. `OtherKey`
   // lets the caller tell that from a corrupt record.
@@ -81,7 +103,9 @@ export function changeSerde(
         "the key has none of the key columns; the primary key of the database's table may have changed",
       );
     const absent = role === "value" && row?.includes(null) ? absentIn(decoded, row) : [];
-    if (absent.length > 0) absentColumns.set(row!, absent);
+    const retyped = row ? retypedIn(decoded) : [];
+    if (retyped.length > 0) retypedColumns.set(row!, retyped);
+    if (absent.length + retyped.length > 0) absentColumns.set(row!, [...absent, ...retyped]);
     const unavailable = row?.includes(UNAVAILABLE) ? columns[row.indexOf(UNAVAILABLE)] : undefined;
     if (unavailable)
       warn?.(

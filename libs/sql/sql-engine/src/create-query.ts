@@ -19,6 +19,7 @@ import {
   planPersistent,
   type Query,
   type QueryDefinition,
+  querySemanticsOf,
   quoteName,
   replacementProblem,
   type Source,
@@ -139,10 +140,11 @@ export async function draftCreateAs(statement: CreateAsSelect, text: string, giv
     at,
   });
   const definition = { ...definitionOf(formatStatement(query), sources, given), dialect: dialectOf(session) };
+  const semantics = querySemanticsOf(definition.dialect, running);
   const revision = running && (running.revision ?? 0) + Number(running.select !== definition.select);
   const changeOf = (created: Source): CatalogChange => ({
     kind: "createQuery",
-    query: { kind: "CREATE", statement: text, sink: created, ...definition, plan: choices, revision },
+    query: { kind: "CREATE", statement: text, sink: created, ...definition, ...semantics, plan: choices, revision },
     replaces: existing?.statement,
   });
   return { change: changeOf(sink), complete: async () => changeOf(await create()) };
@@ -190,6 +192,7 @@ export async function draftInsert(
         statement: text,
         sink,
         ...definitionOf(formatStatement(query), sources, session),
+        ...querySemanticsOf(dialectOf(session)),
         plan: choices,
       },
     },

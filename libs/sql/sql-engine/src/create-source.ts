@@ -45,7 +45,8 @@ export async function draftSource(statement: CreateSource, text: string, session
   const clause = new WithClause(statement);
   const topic = clause.topic();
   if (topic === undefined) throw new SqlError("The statement needs KAFKA_TOPIC in its WITH clause.", at);
-  const changeFormat = changeFormatOf(statement, clause);
+  const written = changeFormatOf(statement, clause);
+  const changeFormat = written && dialectOf(session) ? { ...written, rejectsMicros: true as const } : written;
   const preset = changeFormat && ({ name: "JSON" } as const);
   const [keyFormat, valueFormat] = [
     formatOf("KEY", clause, properties, preset),

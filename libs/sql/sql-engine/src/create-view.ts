@@ -14,8 +14,11 @@ import {
   formatStatement,
   isWider,
   materializerOf,
+  type Name,
+  originOf,
   parseStatement,
   planView,
+  qualifiedName,
   quoteName,
   type Source,
   SqlError,
@@ -38,6 +41,7 @@ export async function draftView(written: StatementOf<"createView">, text: string
   const { at } = name;
   const { existing, skipped } = precedentOf(written, session);
   if (skipped) return skipped;
+  if (!existing) checkHidesNoTable(name, session);
   const { query, sources } = await resolveView(written.query, session);
   const statement = { ...written, query };
   // The text is normalized, so that a repetition of the same definition can be recognized.
@@ -59,8 +63,8 @@ export async function draftView(written: StatementOf<"createView">, text: string
     );
   const requested = requestedShape(clause, topic, found);
   const shape = found ?? {
-    partitions: requested.partitions ?? Math.max(...sources.map(({ partitions }) => partitions)),
-    replicas: requested.replicas ?? sources[0]!.replicas,
+    partitions: requested.partitions ?? Math.max(1, ...sources.map(({ partitions }) => partitions)),
+    replicas: requested.replicas ?? sources[0]?.replicas ?? 1,
   };
   const [keyFormat, valueFormat] = [
     formatOf("KEY", clause, {}, { name: "JSON" }),
@@ -80,7 +84,9 @@ export async function draftView(written: StatementOf<"createView">, text: string
   const obstacle =
     (await obstacleToCommits(sources, shape.partitions, session)) ??
     (await session.obstacleToSharing?.({ plan, sources, topic: found && topic }));
-  const isShared = readsCapture(sources) && obstacle === undefined;
+  if (sources.length === 0 && obstacle !== undefined)
+    throw new SqlError(`A view that reads no table needs the shared graph, but ${obstacle}.`, at);
+  const isShared = (sources.length === 0 || readsCapture(sources)) && obstacle === undefined;
   const view = {
     ownsTopic: existing?.view?.ownsTopic ?? !found,
     followsCommits: isShared,
@@ -148,7 +154,7 @@ function retypedColumnOf(
       former.some(
         (each) =>
           each.name === column.name &&
-          describeColumns([each]) !== describeColumns([column]) &&
+          JSON.stringify(each.type) !== JSON.stringify(column.type) &&
           !(followsWidening && isWider(column.type, each.type)),
       );
     const column = source.columns.find((each) => isRetyped(each) && plan.uses(source, each.name));
@@ -168,6 +174,16 @@ function hasGain(existing: Source, next: Source, isCorrected: boolean): boolean 
     describeColumns([...columnsOf(next, "key"), ...after.slice(0, before.length)]);
   if (!keepsColumns) return false;
   return isCorrected || after.length > before.length || existing.view!.isShared !== next.view!.isShared;
+}
+
+/** A captured table can have another name in the catalog than in its schema. */
+function checkHidesNoTable({ text, at }: Name, { catalog }: Session): void {
+  const table = catalog.sources.values().find((source) => {
+    const origin = originOf(source);
+    return origin !== undefined && qualifiedName([origin.schema, origin.table], at).text === text && text.includes(".");
+  });
+  if (table)
+    throw new SqlError(`Table ${quoteName(text)} already exists. It is declared as ${quoteName(table.name)}.`, at);
 }
 
 function checkNoCycle({ name }: Source, sources: readonly Source[], { catalog }: Session, at: Span): void {

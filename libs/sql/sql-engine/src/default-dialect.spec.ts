@@ -53,9 +53,37 @@ describe("an expression that fails", () => {
     await expect(bench.run(LARGE)).rejects.toThrow("overflows INTEGER");
   });
 
-  it("is NULL and an incident if the record is at fault", async () => {
-    const bench = await shop(`CREATE STREAM t AS SELECT id, item::INT FROM orders; ${LARGE}`);
-    expect([await bench.rowsOf("T"), bench.log]).toMatchObject([[[1, null]], [{ isInexact: true }]]);
+  it.each([
+    "STREAM t AS SELECT id, item::INT FROM orders;",
+    "STREAM t AS SELECT id, IFNULL(item::INT, 0) FROM orders;",
+    "STREAM t AS SELECT id, n FROM orders WHERE 1 / (n - n) = 0;",
+    "STREAM t AS SELECT id, TRANSFORM(ARRAY[n], x => 1 / (x - n)) FROM orders;",
+    "TABLE t AS SELECT id, SUM(item::INT) FROM orders GROUP BY id;",
+  ])("stops %s", async (query) => {
+    const bench = await shop(`CREATE ${query}`);
+    await expect(bench.run(LARGE)).rejects.toThrow(/Cannot compute .* Exclude such values/);
+    expect(await bench.rowsOf("T")).toEqual([]);
+  });
+
+  const CAST = "STREAM t AS SELECT id, item::INT FROM orders;";
+  const WITH_NULL = [[[1, null]], [{ isInexact: true }]];
+
+  it("is NULL and an incident if a property allows that", async () => {
+    const bench = await shop(`CREATE ${CAST} ${LARGE}`, { "moldau.fail.on.expression.error": "false" });
+    expect([await bench.rowsOf("T"), bench.log]).toMatchObject(WITH_NULL);
+  });
+
+  it("stays NULL in a stored query, also after it is replaced", async () => {
+    const bench = await withStored(`CREATE ${CAST}`, (query) => ({ ...query, dialect: "standard" }));
+    await bench.run(`CREATE OR REPLACE ${CAST} ${LARGE}`);
+    expect([await bench.rowsOf("T"), bench.log]).toMatchObject(WITH_NULL);
+  });
+
+  it("is not arithmetic on NULL in a lambda", async () => {
+    const bench = await shop(
+      `CREATE STREAM t AS SELECT id, TRANSFORM(ARRAY[n, NULL], x => x - 1) FROM orders; ${LARGE}`,
+    );
+    expect(await bench.rowsOf("T")).toEqual([[1, [1_999_999_999, null]]]);
   });
 });
 
@@ -183,9 +211,9 @@ describe("microseconds", () => {
     "are rejected, and never cut, after the samples %s",
     async (samples) => {
       const bench = await declared("TIMESTAMP", samples);
-      for (const value of [samples[0]!, MICROS]) await send(bench, "s", value);
+      await send(bench, "s", samples[0]!);
+      await expect(send(bench, "s", MICROS)).rejects.toThrow("as TIMESTAMP(6)");
       expect(await bench.rowsOf("T")).toEqual([[1500]]);
-      expect(bench.log).toMatchObject([{ message: expect.stringContaining("as TIMESTAMP(6)") as unknown }]);
     },
   );
 
@@ -194,8 +222,9 @@ describe("microseconds", () => {
       await shop(`CREATE STREAM wide (t TIMESTAMP(6)) WITH (kafka_topic='a', partitions=1, value_format='AVRO');
       CREATE STREAM s (t TIMESTAMP) WITH (kafka_topic='a', value_format='AVRO');
       CREATE STREAM t WITH (value_format='JSON') AS SELECT * FROM s;
-      INSERT INTO wide VALUES ('1970-01-01T00:00:01.5'); INSERT INTO wide VALUES ('1970-01-01T00:00:01.000002');`);
-    expect([await bench.rowsOf("T"), bench.log.length]).toEqual([[[1500]], 1]);
+      INSERT INTO wide VALUES ('1970-01-01T00:00:01.5');`);
+    await expect(bench.run("INSERT INTO wide VALUES ('1970-01-01T00:00:01.000002');")).rejects.toThrow("microseconds");
+    expect(await bench.rowsOf("T")).toEqual([[1500]]);
   });
 });
 
@@ -208,6 +237,6 @@ it("warns that a stream which is created again repeats its records", async () =>
 
 it("rejects a fraction in an integer column", async () => {
   const bench = await shop("CREATE STREAM t AS SELECT id, n FROM orders;");
-  await send(bench, "orders", '{"n":1.9}');
-  expect([await bench.rowsOf("T"), bench.log.length]).toEqual([[], 1]);
+  await expect(send(bench, "orders", '{"n":1.9}')).rejects.toThrow("is not an integer");
+  expect([await bench.rowsOf("T"), bench.log]).toMatchObject([[], [{ stopsQuery: true }]]);
 });

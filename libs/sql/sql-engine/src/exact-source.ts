@@ -18,15 +18,9 @@ export async function exactSource(given: Source, ports: Ports, replaced?: Source
     keyFormat: { ...given.keyFormat, ...exact },
     valueFormat: { ...given.valueFormat, ...exact },
   };
-  const hasMillis = ({ role, type }: Column) =>
-    role === "value" && containsType(type, (each) => withMicros(each) !== each);
   // Without a schema, a wider column would be another type of field.
   if (!source.columns.some(hasMillis) || source.valueFormat.name === "PROTOBUF_NOSR") return source;
-  // A declaration needs no permission to read, and its topic may not exist yet.
-  const ends = await Promise.all(
-    (["first", "last"] as const).map((end) => ports.topics.sample(source.topic, end).catch(() => [])),
-  );
-  const samples = ends.flat();
+  const samples = await samplesOf(source, ports);
   const columns: Column[] = [];
   for (const column of source.columns) {
     const wide = { ...column, type: withAllMicros(column.type) };
@@ -40,15 +34,38 @@ export async function exactSource(given: Source, ports: Ports, replaced?: Source
   return { ...source, columns };
 }
 
-function withAllMicros(type: DataType): DataType {
+/** A declaration needs no permission to read, and its topic may not exist yet. */
+export async function samplesOf({ topic }: Source, { topics }: Ports): Promise<Sample[]> {
+  return (
+    await Promise.all((["first", "last"] as const).map((end) => topics.sample(topic, end).catch(() => [])))
+  ).flat();
+}
+
+export function withAllMicros(type: DataType): DataType {
   if (type.kind === "ARRAY") return Types.array(withAllMicros(type.element));
   if (type.kind === "MAP") return Types.map(type.key, withAllMicros(type.value));
   if (type.kind !== "STRUCT") return withMicros(type);
   return Types.struct(type.fields.map((field) => ({ ...field, type: withAllMicros(field.type) })));
 }
 
+/** Whether a declared stream or table has a column that `widenedSource` could widen. */
+export function canWiden({ columns, valueFormat, changeFormat }: Source): boolean {
+  return !changeFormat && valueFormat.rejectsMicros === true && columns.some(hasMillis);
+}
+
+/** A declared stream or table with the microseconds that its records have now. Returns `source` itself if they have none. */
+export async function widenedSource(source: Source, ports: Ports): Promise<Source> {
+  if (!canWiden(source)) return source;
+  const { columns } = await exactSource(source, ports);
+  return columns.some((column, index) => column !== source.columns[index]) ? { ...source, columns } : source;
+}
+
+function hasMillis({ role, type }: Column): boolean {
+  return role === "value" && containsType(type, (each) => withMicros(each) !== each);
+}
+
 /** Whether only the wide column reads some sample. A number has another unit in it, so the other samples must keep their values. */
-async function needsWider(
+export async function needsWider(
   source: Source,
   [narrow, wide]: readonly [Column, Column],
   samples: readonly Sample[],

@@ -1,5 +1,5 @@
 // Invalid values, new schemas and earlier rows: a result is right, or it has a warning.
-import { KSQL, shop, type Workbench } from "./testing/workbench";
+import { KSQL, shop, SKIPPING, type Workbench } from "./testing/workbench";
 
 const send = (bench: Workbench, topic: string, key: string | null, value: string | Uint8Array) =>
   bench.produce({ topic, key, value, timestampMs: 0, headers: [] });
@@ -40,7 +40,7 @@ it.each([
   { type: "TIMESTAMP(6)", value: 1_000_001, warnings: 0 },
   { type: "STRUCT<seconds BIGINT, nanos INT>", value: [1, 1000], warnings: 0 },
 ])("reads a Protobuf time with a microsecond as $type", async ({ type, value, warnings }) => {
-  const bench = await shop();
+  const bench = await shop("", SKIPPING);
   const id = await bench.ports.registry.register("p-value", {
     schemaType: "PROTOBUF",
     schema:
@@ -57,10 +57,13 @@ it.each([
 it("marks the rows as lost that exceed the limits of a record", async () => {
   const bench = await shop(
     "CREATE TABLE c AS SELECT o.id, COUNT(*) FROM orders o JOIN returns r WITHIN 1 DAY GRACE PERIOD 0 DAYS ON o.id = r.id WINDOW HOPPING (SIZE 1000 SECONDS, ADVANCE BY 1 SECOND) GROUP BY o.id;",
+    SKIPPING,
   );
   for (let count = 0; count <= 100; count++) await send(bench, "orders", "1", "{}");
   await send(bench, "returns", "1", "{}");
-  expect(bench.log).toMatchObject([{ isLost: true, message: expect.stringContaining("remaining rows") as unknown }]);
+  expect(bench.log).toMatchObject([
+    { isLost: true, message: expect.stringContaining("more than 100 rows") as unknown },
+  ]);
 });
 
 it("follows a renamed Protobuf field, and ignores an unused one that does not fit", async () => {

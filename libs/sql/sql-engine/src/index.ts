@@ -1,5 +1,6 @@
 export { startsAtBeginning } from "./create-query";
-export { type FailurePolicy, failurePolicyOf, InvalidRecord } from "./failure-policy";
+export { type FailurePolicy, failurePolicyIn, failurePolicyOf, InvalidRecord, skippingOf } from "./failure-policy";
+export { canWiden, widenedSource } from "./exact-source";
 export { inferSource, resolveSources } from "./infer-source";
 export { recordOfValues, type RowWriter, rowWriter } from "./insert-values";
 export { kafkaPorts, registryPort } from "./kafka-ports";
@@ -15,5 +16,5 @@ export { type SourceCodec, sourceCodec, type SourceRecord } from "./source-codec
 export { hasReplacedKey, keyErrorOf } from "./replaced-keys";
 export { entryOfSkipped, failureHandler, planSelect, topologyOf, type TopologyOptions, viewPlanOf } from "./topologies";
 export { updateOfView } from "./update-view";
-export { wideningOfTable, wideningOfView } from "./widen";
+export { wideningOfSource, wideningOfView } from "./widen";
 export type { Materialization } from "@moldau/sql";

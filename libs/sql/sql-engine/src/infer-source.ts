@@ -11,6 +11,7 @@ import {
   formatRelationName,
   isSystemColumn,
   type Name,
+  namesWithHeirs,
   NO_SPAN,
   type Query,
   type RelationName,
@@ -56,10 +57,10 @@ export async function resolveView(
       formatRelationName(name),
       findRelation(name, session.catalog.sources) ?? (await undeclared(name, session)),
     );
-  return {
-    query: withRelations(written, (name) => found.get(formatRelationName(name))!.name),
-    sources: [...new Map([...found.values()].map((source) => [source.name, source])).values()],
-  };
+  const query = withRelations(written, (name) => found.get(formatRelationName(name))!.name);
+  const withHeirs = namesWithHeirs(query);
+  const sources = [...new Map([...found.values()].map((source) => [source.name, source])).values()];
+  return { query, sources: sources.map((each) => (withHeirs.has(each.name) ? each : { ...each, isOnly: true })) };
 }
 
 /** A name with a schema means a table, so it never reads the change events of one as a stream. */

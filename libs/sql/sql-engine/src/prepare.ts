@@ -58,6 +58,8 @@ export interface PrepareOptions {
   readonly dryRun?: boolean | undefined;
   /** Called with the topics of declared sources, and with all topics before anything is changed. It rejects to forbid the statement. */
   authorize?(topics: ReturnType<typeof topicsOf>): Promise<void>;
+  /** Called with the sources of a new view before anything is changed. It rejects if they cannot give the right result. */
+  checkView?(sources: readonly Source[]): Promise<void>;
 }
 
 /** Checks a statement, creates its topic and schemas, and returns a command that applies to the session's catalog. */
@@ -69,6 +71,8 @@ export async function prepare(statement: Statement, session: Session, options: P
   await options.authorize?.(declaredTopicsOf(statement, session));
   const draft = await draftOf(statement, text.trim(), session);
   await options.authorize?.(topicsOf(draft.change));
+  if (draft.change.kind === "createQuery" && draft.change.query.sink.view)
+    await options.checkView?.(draft.change.query.sources);
   const command = commandOf(draft.change, text);
   // The result is discarded. This only checks that the command applies to the catalog, before any topic is created.
   applyCommand(session.catalog, command);

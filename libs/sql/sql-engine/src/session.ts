@@ -7,11 +7,14 @@ import {
   type Catalog,
   DIALECT,
   type Environment,
+  FailedExpression,
+  FAILS_ON_EXPRESSION,
   type FunctionRegistry,
   type LogEntry,
   type PlanContext,
   type Properties,
   type QueryDefinition,
+  querySemanticsOf,
   type Semantics,
   semanticsOf,
   type Source,
@@ -99,7 +102,11 @@ export function planContext(
       properties: new Map(Object.entries(properties)),
       warn,
       // `isKept` tells the processing log that the record was not skipped.
-      report: (message, details) => log?.({ stage: "processing", message, ...details, isKept: !details?.kind }),
+      report(message, details) {
+        if (details?.isInexact && semantics?.stopsAtFailures && properties[FAILS_ON_EXPRESSION] !== "false")
+          throw new FailedExpression(`${message} To accept that, run SET '${FAILS_ON_EXPRESSION}' = 'false';`);
+        log?.({ stage: "processing", message, ...details, isKept: !details?.kind });
+      },
     },
     serdeOf(source, role, columns, usedColumns, logWarning = log) {
       const onMisfit = logWarning && warnOnce(logWarning, source.topic);
@@ -133,6 +140,7 @@ export function inDialectOf(replaced: Pick<QueryDefinition, "dialect"> | undefin
  * it will have when it is read from its command.
  */
 export function contextOf(session: Session, dialect?: Dialect): PlanContext {
-  const options = dialect ? { dialect } : { dialect: dialectOf(session), semantics: semanticsOf({}) };
+  const chosen = dialectOf(session);
+  const options = dialect ? { dialect } : { dialect: chosen, semantics: semanticsOf(querySemanticsOf(chosen)) };
   return planContext(session, session.catalog.types, session.ports.registry, options);
 }

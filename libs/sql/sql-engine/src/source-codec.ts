@@ -13,6 +13,7 @@ import {
   withWindow,
 } from "@moldau/sql";
 import { type InputRecord, isPromise } from "@moldau/topology";
+import { retypedColumns } from "./change-serde";
 import type { RegistryPort } from "./ports";
 import { canSkipColumns, type Role, rowSerde } from "./row-serde";
 import { tolerantSerde } from "./tolerant-serde";
@@ -25,6 +26,8 @@ export interface SourceRecord {
   readonly isTombstone: boolean;
   /** A warning, if the record has a field or a type that the inferred columns lack. */
   readonly misfit?: string | undefined;
+  /** The columns of a captured table that have another type in this record than in the declaration. */
+  readonly retyped?: readonly string[] | undefined;
 }
 
 export interface SourceCodec {
@@ -49,6 +52,7 @@ export function sourceCodec(source: Source, registry?: RegistryPort, used?: Used
     key: keyRowOf(key),
     isTombstone: value === null,
     misfit,
+    retyped: value ? retypedColumns.get(value) : undefined,
   });
   const withKey = (key: Key, record: InputRecord) => {
     const value = record.value && values.deserialize(record.value, { topic, isKey: false, headers: record.headers });

@@ -1,6 +1,6 @@
 import { SchemaRegistryError } from "@moldau/serdes";
 import { failureHandler } from "./index";
-import { shop } from "./testing/workbench";
+import { shop, SKIPPING } from "./testing/workbench";
 
 const TOTALS = "TABLE t AS SELECT item, SUM(n) total FROM orders GROUP BY item";
 const MATCHES = "STREAM t AS SELECT o.id, o.n, r.n FROM orders o JOIN returns r WITHIN 1 HOUR ON o.id = r.id";
@@ -120,9 +120,9 @@ it.each([
   expect(bench.lookUp("T", ["salt"])).toEqual(definition.startsWith("SOURCE") ? ["salt", 2] : undefined);
 });
 
-describe("a record that fails", () => {
+describe("a record that fails and is skipped", () => {
   it("is logged with its reason, and the query continues", async () => {
-    const bench = await shop("CREATE STREAM s AS SELECT id, 6 / n FROM orders;");
+    const bench = await shop("CREATE STREAM s AS SELECT id, 6 / n FROM orders;", SKIPPING);
     await bench.produce({ topic: "orders", key: "1", value: '{"n":"many"}', timestampMs: 0, headers: [] });
     await bench.run("INSERT INTO orders VALUES (2, 'tea', 0); INSERT INTO orders VALUES (3, 'tea', 2);");
     expect(await bench.rowsOf("S")).toEqual([
@@ -137,13 +137,16 @@ describe("a record that fails", () => {
 
   it("cannot multiply beyond a limit through joins, table functions and windows", async () => {
     // 10,000 windows leave 10 rows. The last order has 3 pairs, then 9, and so exceeds them.
-    const bench = await shop(`
+    const bench = await shop(
+      `
       CREATE STREAM calls (id INT KEY, n INT) WITH (kafka_topic='calls', partitions=2, format='JSON');
       CREATE TABLE t AS SELECT o.id, COUNT(*)
         FROM orders o JOIN returns r WITHIN 1 HOUR ON o.id = r.id JOIN calls c WITHIN 1 HOUR ON o.id = c.id
         WINDOW HOPPING (SIZE 10 SECONDS, ADVANCE BY 1 MILLISECOND) GROUP BY o.id;
       ${"INSERT INTO returns (rowtime, id) VALUES (0, 1); INSERT INTO calls (rowtime, id) VALUES (0, 1);".repeat(3)}
-      INSERT INTO orders (rowtime, id) VALUES (0, 1);`);
+      INSERT INTO orders (rowtime, id) VALUES (0, 1);`,
+      SKIPPING,
+    );
     expect(bench.log).toMatchObject([{ message: expect.stringContaining("more than 10 rows") }]);
     expect((await bench.rowsOf("T")).at(-1)).toEqual([1, 7]);
   });
@@ -153,7 +156,7 @@ describe("a record that fails", () => {
     ["many columns", `${"LEN(REPEAT(item, n)), ".repeat(30)} item`],
     ["many rows", "EXPLODE(GENERATE_SERIES(1, 30)), LEN(REPEAT(item, n))"],
   ])("cannot multiply its size through %s", async (_, select) => {
-    const bench = await shop(`CREATE STREAM s AS SELECT id, ${select} FROM orders;`);
+    const bench = await shop(`CREATE STREAM s AS SELECT id, ${select} FROM orders;`, SKIPPING);
     await bench.run("INSERT INTO orders VALUES (1, 'x', 8000000); INSERT INTO orders VALUES (2, 'x', 1);");
     expect(bench.log).toMatchObject([{ message: expect.stringContaining("results for one record") }]);
     expect((await bench.rowsOf("S")).at(-1)![0]).toBe(2);

@@ -18,6 +18,7 @@ import {
   type StatementOf,
   TimestampError,
   type TransientPlan,
+  ViewOverBudget,
   type ViewPlan,
 } from "@moldau/sql";
 import type { RecordFailure, SkippedRecord } from "@moldau/topology";
@@ -27,7 +28,8 @@ import type { RegistryPort } from "./ports";
 import { hasReplacedKey, OtherKey } from "./replaced-keys";
 import { contextOf, planContext, type Session } from "./session";
 
-export interface TopologyOptions extends Pick<Session, "functions" | "log">, Pick<PlanContext, "onColumn"> {
+export interface TopologyOptions
+  extends Pick<Session, "functions" | "log">, Pick<PlanContext, "onColumn" | "budgetScale"> {
   readonly registry?: RegistryPort | undefined;
 }
 
@@ -53,7 +55,7 @@ export function planOf(query: QueryDefinition, options: TopologyOptions): Persis
 
 /** @throws SqlError if a function or the registry that the view needs is missing */
 export function viewPlanOf(query: QueryDefinition, options: TopologyOptions): ViewPlan {
-  const context = { ...contextOfQuery(query, options), onColumn: options.onColumn };
+  const context = { ...contextOfQuery(query, options), onColumn: options.onColumn, budgetScale: options.budgetScale };
   const statement = parseStatement(query.select) as StatementOf<"createView">;
   return planView(statement, query.sources, context);
 }
@@ -78,10 +80,11 @@ export function failureHandler(
 ): (failure: RecordFailure) => "fail" | "continue" {
   return ({ stage, record, error }) => {
     if (error instanceof SchemaRegistryError || (stage !== "processing" && isOutage(error))) return "fail";
-    if (error instanceof FailedExpression) return "fail";
+    if (error instanceof FailedExpression || error instanceof ViewOverBudget) return "fail";
     if (record && hasReplacedKey(error, record)) return "continue";
     const message = error instanceof Error ? error.message : String(error);
     const { topic, partition, offset, value } = record ?? {};
+    const stopsQuery = policy.failsAt({ stage, error });
     log({
       stage,
       message,
@@ -91,10 +94,11 @@ export function failureHandler(
       recordValue: value,
       hasNewKey: error instanceof OtherKey || undefined,
       isLost: stage === "processing" && !(error instanceof TimestampError),
+      stopsQuery: stopsQuery || undefined,
     });
     // A view that skipped a part of a change would later remove rows that it has never added.
     if (policy.isView && stage !== "deserialization" && !(error instanceof TimestampError)) return "fail";
-    return policy.failsAt({ stage, error }, topic) ? "fail" : "continue";
+    return stopsQuery ? "fail" : "continue";
   };
 }
 

@@ -1,5 +1,5 @@
 // An invalid value costs its row only if the query reads it.
-import { shop, type Workbench } from "./testing/workbench";
+import { shop, SKIPPING, type Workbench } from "./testing/workbench";
 
 const send = (bench: Workbench, value: string | Uint8Array) =>
   bench.produce({ topic: "p", key: "k", value, timestampMs: 0, headers: [] });
@@ -21,7 +21,10 @@ it.each([
   ["s->a FROM p WHERE s->b IS NULL", []],
   ["l[1]->a, TRANSFORM(l, x => x->b) FROM p", []],
 ])("SELECT %s", async (select, rows) => {
-  const bench = await shop(`CREATE STREAM p (${COLUMNS}) ${topicIn("JSON")}; CREATE STREAM r AS SELECT ${select};`);
+  const bench = await shop(
+    `CREATE STREAM p (${COLUMNS}) ${topicIn("JSON")}; CREATE STREAM r AS SELECT ${select};`,
+    SKIPPING,
+  );
   await send(bench, RECORD);
   expect(await bench.rowsOf("R")).toEqual(rows);
   expect(bench.log).toHaveLength(rows.length === 0 ? 1 : 0);

@@ -86,7 +86,7 @@ it.each([
   ["SELECT name, RANDOM() FROM items", "RANDOM"],
   ["SELECT COLLECT_SET(name) FROM items", "the aggregate function COLLECT_SET"],
   ["SELECT maker, BIT_OR(price) FROM items GROUP BY maker", "the aggregate function BIT_OR"],
-  ["SELECT * FROM items WHERE price > ALL (SELECT id FROM makers)", "> ALL"],
+  ["SELECT * FROM items WHERE price > ALL (SELECT id FROM makers)", "this test with ALL"],
   [
     "SELECT * FROM items WHERE EXISTS (SELECT * FROM (SELECT * FROM makers WHERE id = maker) m)",
     "columns of an outer query",

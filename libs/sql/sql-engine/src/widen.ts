@@ -1,6 +1,6 @@
-// When a database widens a column, its captured table and the views that read it get the wider type. Nothing else of their
-// definitions changes.
-import { type DataType, withoutMicros } from "@moldau/rows";
+// When a database changes the type of a column, or the times in a topic gain microseconds, the source and the views that read it get the new
+// type. Nothing else of their definitions changes.
+import { containsType, type DataType, hasMicros, withoutMicros } from "@moldau/rows";
 import {
   type Catalog,
   type CatalogChange,
@@ -10,10 +10,14 @@ import {
   NO_SPAN,
   parseStatement,
   type PersistentQuery,
+  readersOf,
   type Source,
+  splitScript,
   SqlError,
 } from "@moldau/sql";
 import { capturedColumns } from "./captured-table";
+import { needsWider, samplesOf, widenedSource } from "./exact-source";
+import type { Sample } from "./ports";
 import { planSchemas } from "./schemas";
 import type { Session } from "./session";
 import { type TopologyOptions, viewPlanOf } from "./topologies";
@@ -22,36 +26,59 @@ import { type TopologyOptions, viewPlanOf } from "./topologies";
 const VARIABLE_PRECISION_MAX = 240;
 const NUMBERS: readonly DataType["kind"][] = ["INTEGER", "BIGINT", "DECIMAL", "DOUBLE"];
 
-/** Returns `columns` itself if none of them is wider in `others`. */
+/** Returns `columns` itself if none of them is wider in `others`, or has got another type in the database. */
 function widened(columns: readonly Column[], others: readonly Column[]): readonly Column[] {
   const result = columns.map((column) => {
-    const type = others.find(({ name }) => name === column.name)?.type;
+    const { type, eventType } = others.find(({ name }) => name === column.name) ?? {};
+    if (column.eventType && eventType && eventType !== column.eventType) return { ...column, type: type!, eventType };
     return type && isWider(type, column.type) ? { ...column, type } : column;
   });
   return result.some((column, index) => column !== columns[index]) ? result : columns;
 }
 
 /**
- * The change that gives a captured table the wider types of its latest records, if it has any. A declared type stays. The events of
- * a `numeric` without a scale name no size, so such a column doubles if it is among `unfit`, whose values have not all fitted.
+ * The change that gives a source the wider types of its latest records, if it has any. A declared type stays, apart from the precision
+ * of a time. The events of a `numeric` without a scale name no size, so such a column doubles if it is among `unfit`, whose values
+ * have not all fitted. Without that list, the sampled records tell.
  */
-export async function wideningOfTable(
-  table: Source,
-  unfit: readonly string[],
+export async function wideningOfSource(
+  source: Source,
+  unfit: readonly string[] | undefined,
   session: Session,
 ): Promise<CatalogChange | undefined> {
-  const statement = parseStatement(table.statement);
-  if (statement.kind !== "createSource" || !table.changeFormat) return undefined;
+  // A query that writes the source would keep its own types.
+  if ([...session.catalog.queries.values()].some(({ sink }) => sink.name === source.name)) return undefined;
+  const columns = source.changeFormat
+    ? await widenedCapturedColumns(source, unfit, session)
+    : (await widenedSource(source, session.ports)).columns;
+  if (columns === source.columns) return undefined;
+  return { kind: "createSource", source: { ...source, columns }, replaces: source.statement };
+}
+
+async function widenedCapturedColumns(table: Source, unfit: readonly string[] | undefined, session: Session) {
+  // The statements of ALTER follow the declaration.
+  const statement = parseStatement(splitScript(table.statement)[0]!.text);
+  if (statement.kind !== "createSource") return table.columns;
   const declared = declaredColumns(statement.columns, table.kind, session.catalog.types, { isCaptured: true });
   const { columns: latest } = await capturedColumns(table, declared, session);
-  const doubled = table.columns.flatMap(({ type, ...column }) => {
-    const grows = type.kind === "DECIMAL" && type.hasVariableScale && type.precision < VARIABLE_PRECISION_MAX;
-    if (!grows || !unfit.includes(column.name)) return [];
-    return { ...column, type: { ...type, precision: 2 * type.precision, scale: 2 * type.scale } };
-  });
-  const columns = widened(table.columns, [...doubled, ...latest]);
-  if (columns === table.columns) return undefined;
-  return { kind: "createSource", source: { ...table, columns }, replaces: table.statement };
+  const doubled: Column[] = [];
+  let samples: Sample[] | undefined;
+  for (const column of table.columns) {
+    const { type } = column;
+    if (type.kind !== "DECIMAL" || !type.hasVariableScale || type.precision >= VARIABLE_PRECISION_MAX) continue;
+    const scaled = (factor: number) => ({
+      ...column,
+      type: { ...type, precision: factor * type.precision, scale: factor * type.scale },
+    });
+    const widest = scaled(Math.floor(VARIABLE_PRECISION_MAX / type.precision));
+    const isUnfit =
+      unfit?.includes(column.name) ??
+      (await needsWider(table, [column, widest], (samples ??= await samplesOf(table, session.ports)), session.ports));
+    if (isUnfit) doubled.push(scaled(2));
+  }
+  const isRetyped = ({ name, eventType }: Column) =>
+    latest.some((each) => each.name === name && each.eventType !== eventType);
+  return widened(table.columns, [...doubled.filter((each) => !isRetyped(each)), ...latest]);
 }
 
 /**
@@ -81,6 +108,11 @@ export async function wideningOfView(
     !columns.every((column, index) => continues(column, sink.columns[index]!))
   )
     throw new SqlError("Its key or the kind of a column would change.");
+  const changesUnit = columns.some(
+    ({ type }, index) => containsType(type, hasMicros) !== containsType(sink.columns[index]!.type, hasMicros),
+  );
+  const reader = changesUnit ? readersOf(catalog, sink.name).find((each) => !each.sink.view) : undefined;
+  if (reader) throw new SqlError(`Query ${reader.id} would take its microseconds for milliseconds.`);
   const next = { ...sink, columns, view: { ...sink.view!, generation: (sink.view!.generation ?? 0) + 1 } };
   const register = await planSchemas(next, options.registry, false, NO_SPAN);
   return { kind: "createQuery", query: { ...stored, sources, sink: await register(next) }, replaces: sink.statement };

@@ -24,7 +24,7 @@ export interface PostgresHost {
     caller: Caller,
     statements: readonly string[],
   ): Promise<{ catalog: Catalog; error?: { index: number; message: string } }>;
-  /** Runs statements on the leader, and resolves with their warnings once this server has applied them. */
+  /** Runs statements atomically on the leader, and resolves with their warnings once this server has applied them. */
   run(requester: Requester, statements: readonly string[]): Promise<string[]>;
   readonly authorize: QueryHost["authorize"];
   /** The sources on whose topics the caller has the permission. */

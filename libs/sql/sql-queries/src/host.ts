@@ -11,6 +11,8 @@ export interface RunningTable {
   readonly materialization: Materialization;
   readonly topology: Pick<RunningTopology, "store" | "snapshot" | "queryMetadataForKey" | "queryMetadataForStore">;
   readonly applicationId: string;
+  /** The state of a source table has NULL for an invalid value, or lacks a record, so only its topic tells which rows are right. */
+  readonly hasInvalidRows?: boolean;
   /**
    * A view that follows commits has this function. It returns undefined while the view is computed from the beginning, or publishes a
    * very large transaction. @throws if the view is not on this server
@@ -63,6 +65,10 @@ export interface QueryHost {
   progressOf(view: string): ViewProgress | undefined;
   /** Why a view is known to be wrong or incomplete, with the remedy, as sentences that begin in lower case. */
   faultOf(view: Source): string | undefined;
+  /** Like `faultOf`, but also for a view that stands still, because its query or one before it has stopped. */
+  whyUnreadable(view: Source): string | undefined;
+  /** Why a query on these sources lacks the rows of inheriting tables, as sentences that begin in lower case. */
+  omissionOf(sources: readonly Source[]): string | undefined;
   /** Calls a function while the given views are at the same database commit. They must follow commits and run on this server. */
   atOneCut<T>(applicationIds: readonly string[], waitMs: number, read: (isAligned: boolean) => T): Promise<T>;
   /** The plans of the persistent queries from whose output these topics are derived, if they keep the order of time. */

@@ -163,7 +163,9 @@ export class TransientQueries {
     const { sources } = query;
     const topics = sources.map(({ topic }) => topic);
     await untilReadable(sources, host, control.signal);
-    const stale = sources.flatMap((source) => host.checkFreshness(source, true));
+    const omission = host.omissionOf(query.named);
+    if (omission !== undefined) throw new SqlError(`The result would lack rows, because ${omission}`);
+    const stale = sources.flatMap((source) => host.checkFreshness({ ...source, isOnly: true }, true));
     const id = `QUERY_${this.instance}_${this.queryCount++}`;
     const info = {
       id,

@@ -1,8 +1,8 @@
-// The columns of an undeclared topic are inferred from a sample. If a query meets a record that does not fit them before it has sent
-// anything, the record joins the sample, and the query starts again with the wider types.
+// The columns of an undeclared topic, and the precision of a declared time, are inferred from a sample. If a query meets a record that
+// does not fit them before it has sent anything, the record joins the sample, and the query starts again with the wider types.
 import { isDeepStrictEqual } from "node:util";
-import { type Query, type Source, SqlError } from "@moldau/sql";
-import { InvalidRecord, resolveSources, type Session } from "@moldau/sql-engine";
+import { materializerOf, type Query, type Source, SqlError } from "@moldau/sql";
+import { InvalidRecord, resolveSources, type Session, widenedSource } from "@moldau/sql-engine";
 
 /** Each attempt reads the topic again. */
 const WIDENINGS_MAX = 8;
@@ -30,7 +30,11 @@ export async function withWidenedSources(
       if (!(error instanceof InvalidRecord) || !canRestart() || misfits.length === WIDENINGS_MAX) throw error;
       cause = error;
       misfits.push(error.record);
-      const widened = await resolveSources(query, sampling);
+      const resolved = await resolveSources(query, sampling);
+      // The rows of a query's table are read from its state, which has the types of the catalog.
+      const widen = (each: Source) =>
+        materializerOf(session.catalog, each.name) ? each : widenedSource(each, sampling.ports);
+      const widened = await Promise.all(resolved.map(async (each) => widen(each)));
       if (isDeepStrictEqual(widened, sources)) throw error;
       sources = widened;
     }

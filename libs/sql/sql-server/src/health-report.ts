@@ -1,6 +1,6 @@
 import type { WorkloadReport } from "@moldau/extensions";
 import { reportToCluster } from "@moldau/services-kit";
-import { DIALECT, type QueryDefinition } from "@moldau/sql";
+import { DIALECT, FAILS_ON_EXPRESSION, semanticsOf, type QueryDefinition } from "@moldau/sql";
 import type { HostedQuery } from "./persistent/hosted-query";
 import { topicsOfQuery } from "./security/authorizer";
 import type { SqlNode } from "./sql-node";
@@ -33,9 +33,13 @@ export function reportHealth({ settings, store, runner }: SqlNode, failed: Promi
   });
 }
 
-/** Whether the query has ksqlDB's dialect only because that was the default when it was created. A source table computes nothing. */
-function keepsFormerDialect({ kind, dialect, properties }: QueryDefinition): boolean {
-  return kind !== "SOURCE" && dialect === undefined && !(DIALECT in properties);
+/** What the query does only because that was the default when it was created. A source table computes nothing. */
+function formerDefaultsOf(query: QueryDefinition): string | undefined {
+  const { kind, dialect, properties, sink } = query;
+  if (kind === "SOURCE" || sink.view) return undefined;
+  if (dialect === undefined) return DIALECT in properties ? undefined : "ksqlDB's dialect";
+  const hasChosen = semanticsOf(query).stopsAtFailures || FAILS_ON_EXPRESSION in properties;
+  return hasChosen ? undefined : "ksqlDB's handling of failed records";
 }
 
 function workloadOf(hosted: HostedQuery): WorkloadReport {
@@ -54,7 +58,7 @@ function workloadOf(hosted: HostedQuery): WorkloadReport {
     rate,
     lag,
     errors: failedRecords,
-    formerDefaults: keepsFormerDialect(query) ? "ksqlDB's dialect" : undefined,
+    formerDefaults: formerDefaultsOf(query),
     ...topicsOfQuery(query),
   };
 }

@@ -38,12 +38,13 @@ import { queryHostOf } from "./query-host";
 import { AclWatch } from "./security/acl-watch";
 import { Authorizer } from "./security/authorizer";
 import { CallerClients } from "./security/caller-clients";
+import { followWiderColumns } from "./persistent/widening";
 import { Admission } from "./shared-views/admission";
 import { SharedViews } from "./shared-views/shared-views";
 import { updateSharedViews } from "./shared-views/view-updates";
-import { followWiderColumns } from "./shared-views/widening";
 import type { SqlNode } from "./sql-node";
 import { defineProcessingLog, replaceQueryOfView } from "./statements/run-command";
+import { finishTransaction, runPlannedSteps } from "./statements/run-transaction";
 
 export interface OpenSqlServer {
   readonly handle: Handler;
@@ -68,6 +69,7 @@ export async function openSqlServer(options: NodeOptions): Promise<OpenSqlServer
   const node = await openNode(settings);
   const { store, runner, cleaner, runtime } = node;
   store.events = {
+    finishTransaction: (append) => runPlannedSteps(node, append),
     onCommand() {
       runner.reconcile();
       node.captures.startCheck();
@@ -214,7 +216,9 @@ async function openNode(settings: NodeSettings): Promise<SqlNode> {
     runtime,
     sharedViews,
     admission: new Admission(store, marks, incidents, { ...settings, functions, registry }, () =>
-      updateSharedViews(node).then(() => followWiderColumns(node)),
+      finishTransaction(node)
+        .then(() => updateSharedViews(node))
+        .then(() => followWiderColumns(node)),
     ),
     captures: new CaptureWatch(marks, store, settings.log),
     sharedIncidents: new SharedIncidents(store, incidents, settings),

@@ -7,7 +7,7 @@ import { dryRun } from "./definitions/check-statements";
 import { httpErrorOf } from "./http/errors";
 import { sessionOf, type SqlNode } from "./sql-node";
 import { readScript } from "./statements/read-script";
-import { runCommand } from "./statements/run-command";
+import { runTransaction } from "./statements/run-transaction";
 
 const RETRY_MS = 200;
 
@@ -15,6 +15,7 @@ export function postgresStatementsOf(node: SqlNode): Pick<PostgresHost, "latestS
   return {
     async latestSession(caller) {
       await node.store.refresh();
+      await node.store.untilSettled();
       return sessionOf(node, caller, {});
     },
     async check(caller, statements) {
@@ -37,18 +38,15 @@ export function postgresStatementsOf(node: SqlNode): Pick<PostgresHost, "latestS
 async function runHere(node: SqlNode, { caller, authorization, address }: Requester, script: string) {
   const warnings = new Set<string>();
   const change = { request: { socket: { remoteAddress: address } }, principal: caller.principal, api: "PostgreSQL" };
-  for (const step of await readScript(script, { properties: {}, variables: {} })) {
-    await runCommand(step.statement, {
-      ...step,
-      node,
-      caller,
-      authorization,
-      // A commit runs to its end, also if the client has gone.
-      signal: new AbortController().signal,
-      warn: (message) => void warnings.add(message),
-      audit: (names) => auditChange(node.settings.log, { ...change, names }),
-    });
-  }
+  await runTransaction(await readScript(script, { properties: {}, variables: {} }), {
+    node,
+    caller,
+    authorization,
+    // A commit runs to its end, also if the client has gone.
+    signal: new AbortController().signal,
+    warn: (message) => void warnings.add(message),
+    audit: (names) => auditChange(node.settings.log, { ...change, names }),
+  });
   return [...warnings];
 }
 
@@ -59,7 +57,7 @@ async function runOnLeader({ store, forwarder }: SqlNode, { authorization }: Req
   const response = await forwarder
     .post(`${leader}/ksql`, {
       headers: { "content-type": "application/json", ...(authorization && { authorization }) },
-      body: JSON.stringify({ ksql }),
+      body: JSON.stringify({ ksql, isTransaction: true }),
       signal: new AbortController().signal,
     })
     .catch(({ message }: Error) => {

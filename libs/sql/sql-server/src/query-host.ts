@@ -21,6 +21,7 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     async session(caller, { names = [], commandSequenceNumber = -1 } = {}) {
       await Promise.all([caughtUp(), store.reach(commandSequenceNumber)]);
       if (names.some((name) => !store.state.catalog.sources.has(name))) await store.refresh();
+      await store.untilSettled();
       return sessionOf(node, caller, {});
     },
     authorize: (caller, operation, topics) =>
@@ -29,6 +30,8 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
     runningQueryOf: (table) => runningTableOf(node, table),
     progressOf: (view) => freshness.progressOf(view),
     faultOf: (view) => freshness.faultOf(view),
+    whyUnreadable: (view) => freshness.whyUnreadable(view),
+    omissionOf: (sources) => node.captures.omissionOf(sources),
     atOneCut: (applicationIds, waitMs, read) => atOneCut(node, applicationIds, waitMs, read),
     upstreamPlansOf(topics) {
       const reached = new Set(topics);
@@ -42,9 +45,9 @@ export function queryHostOf(node: SqlNode, metrics: ServiceMetrics, caughtUp: ()
       }
       return plans;
     },
-    checkFreshness({ name, kind, topic }, isPull) {
-      if (isPull && kind === "TABLE") freshness.requireTrusted(name);
-      return freshness.warningsOf({ name, topic }, { isPull });
+    checkFreshness(source, isPull) {
+      if (isPull && source.kind === "TABLE") freshness.requireTrusted(source);
+      return freshness.warningsOf(source, { isPull });
     },
     isPeer: (url) => store.isServer(url),
     onRecordError: (entry, topics) => node.processingLog.write("transient", entry, topics),

@@ -16,6 +16,6 @@ export { planView, type ViewPlan } from "./views/view-plan";
 export * from "./views/once";
 export { absentColumns } from "./views/absent-columns";
 export { ViewGraph } from "./views/graph/view-graph";
-export { ViewOverBudget } from "./views/graph/view-account";
+export { ViewOverBudget } from "./views/operators/account";
 export type * from "./views/graph/contract";
 export * from "./views/commits";

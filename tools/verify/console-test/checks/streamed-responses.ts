@@ -28,12 +28,13 @@ export async function checkLiveWarnings(tester: Tester, cluster: Cluster): Promi
 
   await tester.check("a live query continues after a warning", async () => {
     await tester.open(cluster, "sql");
-    // An invalid record would fail a query on an undeclared topic.
     const format = `WITH (KAFKA_TOPIC = '${topic}', VALUE_FORMAT = 'JSON')`;
     await runSql(tester, `CREATE STREAM baskets (item VARCHAR, qty INT) ${format};`);
     await tester.sees("Stream created");
     await tester.page.getByLabel("Where queries with EMIT CHANGES").selectOption("earliest");
-    await runSql(tester, "SELECT item, SUM(qty) FROM baskets GROUP BY item EMIT CHANGES;");
+    // An invalid record would fail the query.
+    const skipping = "SET 'ksql.fail.on.deserialization.error' = 'false';";
+    await runSql(tester, `${skipping} SELECT item, SUM(qty) FROM baskets GROUP BY item EMIT CHANGES;`);
     await shows("tea 1");
     await add("not JSON", `{"item": "tea", "qty": 2}`);
     await tester.sees("offset 1 of baskets-0 was skipped");

@@ -17,6 +17,12 @@ const LIBRARY = `
   CREATE TABLE "Book" (id INT PRIMARY KEY, title TEXT, genre genre, facts JSONB);
   CREATE SCHEMA desk;
   CREATE TABLE desk.loans (id INT PRIMARY KEY, book_id INT, lent DATE, returned TIMESTAMP);
+  CREATE TABLE desk.shelves (id INT PRIMARY KEY, "shelfMark" TEXT, "ROW_NO" INT);
+  CREATE TABLE desk.vaults (PRIMARY KEY (id)) INHERITS (desk.shelves);
+  CREATE TABLE desk.fees (id INT PRIMARY KEY, fee INT, weight REAL, genre genre);
+  INSERT INTO desk.fees VALUES (1, 7, 0.25, 'crime'), (2, 9, 0.5, 'atlas');
+  INSERT INTO desk.shelves VALUES (1, 'A', 1);
+  INSERT INTO desk.vaults VALUES (2, 'B', 2);
   INSERT INTO "Book" SELECT n, 'Volume ' || n, (enum_range(NULL::genre))[n % 4], jsonb_build_object('topics', ARRAY['t' || n % 3, 'all'], 'pages', n * 10)
     FROM generate_series(1, 12) n;
   INSERT INTO desk.loans SELECT n, 1 + n % 12, DATE '2023-12-25' + n * 3, TIMESTAMP '2024-01-31 10:30:00.25' + n * n % 400 * INTERVAL '23 hours'
@@ -28,6 +34,17 @@ const PRINTED_VIEWS = [
   `SELECT b.id, f.key, f.value FROM "Book" b, jsonb_each(b.facts) f`,
   `SELECT id, age(returned, lent)::text AS kept, extract(epoch FROM age(lent, returned)) AS seconds, age(returned, lent) > '1 mon' AS is_late FROM desk.loans`,
   `SELECT genre, id % 2 AS odd, grouping(genre, id % 2) AS level, sum(id) FROM "Book" GROUP BY CUBE (genre, id % 2)`,
+  `SELECT id, title LIKE ANY (ARRAY['%1', '%2']) AS a, title::varchar NOT ILIKE ALL (ARRAY['v%1'::varchar, NULL]) AS b, title LIKE ANY ('{%3,V_}') AS c,
+     title NOT LIKE ALL (ARRAY(SELECT '%' || id FROM "Book" WHERE id > 9)) AS d, title ~ ANY (ARRAY['4$']) AS e, id > ALL (ARRAY[3, 5]) AS f FROM ONLY "Book"`,
+  `SELECT id, overlay(title PLACING 'XY' FROM 2) AS a, overlay(title PLACING '' FROM id FOR 3) AS b, overlay(title PLACING 'z' FROM 3 FOR -1) AS c FROM "Book"`,
+  `SELECT id, (returned + id * interval '0.125 s')::timestamp(0) AS a, (returned - interval '30 years')::timestamp(1) AS b, returned::timestamptz(0) AS c,
+     returned::time(1) AS d, returned::timestamp(3) AS e FROM desk.loans`,
+  `SELECT j.number, j.title FROM (desk.loans l JOIN "Book" b ON b.id = l.book_id) j (number)`,
+  `SELECT genre, json_object_agg(id, title ORDER BY id)::text AS a, jsonb_object_agg(title, facts)::text AS b FROM "Book" GROUP BY genre`,
+  `SELECT 'all' AS label, genre, count(*) FROM "Book" GROUP BY ROLLUP (1, 2)`,
+  `SELECT id, "shelfMark" FROM ONLY desk.shelves`,
+  `WITH bit AS (SELECT 0 AS n UNION ALL SELECT 1)
+   SELECT DATE '2024-02-27' + INTERVAL '1 day' * (row_number() OVER (ORDER BY 1) - 1) AS day FROM bit a CROSS JOIN bit b`,
 ];
 
 const site = new Site({ isSplit: true, sharesDatabase: true });
@@ -45,7 +62,8 @@ async function rows(url: string, text: string): Promise<string[]> {
 }
 
 const inPostgres = (text: string) => rows(urlOf(site.source), text);
-const onPort = (text: string) => rows(`postgresql://dbt@127.0.0.1:${site.serverPort}/postgres`, text);
+const portUrl = () => `postgresql://dbt@127.0.0.1:${site.serverPort}/postgres`;
+const onPort = (text: string) => rows(portUrl(), text);
 
 async function expectSameRows(view: string): Promise<void> {
   const expected = await inPostgres(`SELECT * FROM ${view}`);
@@ -102,6 +120,28 @@ describeUnless(obstacle)("dbt", () => {
     expect(await dbt("test")).toContain("PASS=2 WARN=0 ERROR=1");
   });
 
+  test("documents the models", async () => {
+    await dbt("docs", "generate");
+    const { nodes } = JSON.parse(readFileSync(join(project, "target/catalog.json"), "utf8")) as { nodes: object };
+    expect(Object.keys(nodes).sort()).toEqual(MODELS.map((model) => `model.library.${model}`));
+  });
+
+  test("keeps the case of columns, and reads a table with heirs only with ONLY", async () => {
+    await onPort("CREATE VIEW public.shelved AS SELECT * FROM (SELECT * FROM ONLY desk.shelves) s");
+    const client = new Client(portUrl());
+    await client.connect();
+    try {
+      for (const from of ["ONLY desk.shelves", "shelved"])
+        expect((await client.query(`SELECT * FROM ${from}`)).rows).toEqual([{ id: 1, shelfMark: "A", ROW_NO: 1 }]);
+      expect((await client.query('SELECT "shelfMark", "ROW_NO" FROM shelved')).rows).toEqual([
+        { shelfMark: "A", ROW_NO: 1 },
+      ]);
+      await expect(client.query("SELECT * FROM desk.shelves")).rejects.toThrow("INHERITS");
+    } finally {
+      await client.end();
+    }
+  });
+
   test("keeps the queries of unchanged models, and replaces the others", async () => {
     const before = await queryIds();
     await build("{first: 50}");
@@ -120,6 +160,38 @@ describeUnless(obstacle)("dbt", () => {
       await expectSameRows(view);
     },
   );
+
+  test("casts to a domain that is declared as a type", async () => {
+    const view = `CREATE VIEW public.years AS SELECT id, year(id + 2000) AS a, (id || '0')::public.year AS b FROM "Book"`;
+    await site.source.query(`CREATE DOMAIN year AS INT; ${view}`);
+    await site.sql("CREATE TYPE year AS INT;");
+    await onPort(view);
+    await expectSameRows("years");
+  });
+
+  test("follows columns and enums that a migration changes", async () => {
+    const view = `CREATE VIEW public.priced AS SELECT id, fee / 2 AS half, weight, genre > 'poetry' AS is_later FROM desk.fees`;
+    await site.source.query(view);
+    await onPort(view);
+    await site.source
+      .query(`DROP VIEW priced; ALTER TABLE desk.fees ALTER fee TYPE numeric(8, 2), ALTER weight TYPE float8;
+      ALTER TYPE genre ADD VALUE 'drama' BEFORE 'poetry'; ${view}`);
+    await site.source.query("UPDATE desk.fees SET weight = 0.123456789012, genre = 'drama' WHERE id = 1");
+    await eventually(
+      async () =>
+        expect(await onPort("SELECT half * 2 = 7, weight, is_later FROM priced WHERE id = 1")).toEqual([
+          '["t","0.123456789012","f"]',
+        ]),
+      WAIT,
+    );
+    expect(await onPort("SELECT half * 2 = 9, weight, is_later FROM priced WHERE id = 2")).toEqual(['["t","0.5","t"]']);
+  });
+
+  test.each([
+    ["CREATE VIEW desk.loans AS SELECT id FROM desk.fees", "already exists"],
+    ["SELECT ARRAY[id] || 4 FROM desk.fees", "ARRAY_CONCAT"],
+    ["SELECT (id * 40000)::smallint FROM desk.fees", "overflows SMALLINT"],
+  ])("rejects %s", (text, reason) => expect(onPort(text)).rejects.toThrow(reason));
 
   test("postgres_fdw imports and reads the models", async () => {
     await site.source.query(`

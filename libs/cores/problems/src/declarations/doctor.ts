@@ -113,10 +113,11 @@ export const DOCTOR_PROBLEMS = {
     text: ({ name, formerDefaults }: { name: string; formerDefaults: string }) =>
       `query ${name} keeps ${formerDefaults}, whose results can differ from standard SQL`,
     fix: () =>
-      "drop its result with DELETE TOPIC and create it again; to keep the dialect, repeat its statement with OR REPLACE after SET 'moldau.sql.dialect' = 'ksql'",
-    cause: "A persistent query was created when ksqlDB's dialect was the default, and keeps that dialect.",
+      "drop its result with DELETE TOPIC and create it again; to keep its results, repeat its statement with OR REPLACE after SET 'moldau.sql.dialect' = 'ksql', or in the standard dialect SET 'moldau.fail.on.expression.error' = 'false'",
+    cause:
+      "A persistent query was created when ksqlDB's dialect, or skipping the records that fail, was the default, and keeps that.",
     remedy:
-      "Drop its result with `DELETE TOPIC` and create it again. To keep the dialect, repeat its statement with `OR REPLACE` after `SET 'moldau.sql.dialect' = 'ksql'`.",
+      "Drop its result with `DELETE TOPIC` and create it again. To keep its results, repeat its statement with `OR REPLACE` after `SET 'moldau.sql.dialect' = 'ksql'`, or in the standard dialect `SET 'moldau.fail.on.expression.error' = 'false'`.",
     page: "sql/expressions.md#standard-sql-and-ksqldb",
   },
   "connector-keeps-former-defaults": {

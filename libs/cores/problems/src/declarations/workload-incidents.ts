@@ -70,9 +70,11 @@ export const WORKLOAD_INCIDENTS = {
     ...QUERY,
     text: verbatim,
     repair: ({ sink }: Query) =>
-      `Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW ${sink} without that column.`,
-    cause: "A captured table no longer has a column that a view uses, so the view reads it as NULL.",
-    remedy: "Declare the table again with `CREATE OR REPLACE`, and run `CREATE OR REPLACE VIEW` without that column.",
+      `Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW ${sink} without that column. If its type has changed, drop the view and create it again.`,
+    cause:
+      "A captured table no longer has a column that a view uses, or the column has a type that the view cannot follow.",
+    remedy:
+      "Declare the table again with `CREATE OR REPLACE`, and run `CREATE OR REPLACE VIEW` without that column. For a new type, drop the view and create it again.",
   },
   changed_key: {
     ...QUERY,

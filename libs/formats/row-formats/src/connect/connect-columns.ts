@@ -29,7 +29,7 @@ import { DEFAULT_PRECISION, mapFields } from "../binding";
 import { fromBase64, textOf } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
 import { charLengthOf, labelsOf, logicalTypeIn, meaningOf, textMeaningOf } from "../meanings";
-import { checkedInteger } from "../scalars";
+import { checkedInteger, lostMicros } from "../scalars";
 import { commonMicrosOf } from "./common-times";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
@@ -98,22 +98,23 @@ export function sqlTypeOf(type: DataType): DataType {
   }
 }
 
-/**
- * Returns a function that converts a row to these columns, matching fields by name. `timeDigits` is the unit of numeric
- * times for which no schema names one: 3, 6 or 9 digits after the second. The function throws `ValueError`.
- */
-export function columnReader(
-  columns: readonly Field[],
-  timeDigits: TimeDigits | undefined,
-): (decoded: ConnectRow) => Row | null {
+interface TimeOptions {
+  /** The unit of numeric times for which no schema names one: 3, 6 or 9 digits after the second. */
+  readonly timeDigits?: TimeDigits | undefined;
+  /** Microseconds do not fit a column of milliseconds, which otherwise cuts them. */
+  readonly rejectsMicros?: boolean | undefined;
+}
+
+/** Returns a function that converts a row to these columns, matching fields by name. The function throws `ValueError`. */
+export function columnReader(columns: readonly Field[], times: TimeOptions = {}): (decoded: ConnectRow) => Row | null {
   const target = Types.struct(columns);
   const conversions = new WeakMap<DataType, Conversion>();
-  const readJson = schemalessReader(target, timeDigits);
+  const readJson = schemalessReader(target, times);
   return ({ type, row }) => {
     if (type === undefined) return readJson(row) as Row | null;
     let convert = conversions.get(type);
     if (!convert) {
-      convert = conversion(type, target, (from, to) => specialConversion(from, to, timeDigits));
+      convert = conversion(type, target, (from, to) => specialConversion(from, to, times));
       conversions.set(type, convert);
     }
     return convert(row) as Row | null;
@@ -124,9 +125,9 @@ export function columnReader(
  * Returns the conversion for the cases in which Connect's data differs from ordinary rows, or undefined for the standard
  * conversion.
  */
-function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits | undefined): Conversion | undefined {
+function specialConversion(from: DataType, to: DataType, times: TimeOptions): Conversion | undefined {
   const logical = logicalTypeIn(from);
-  if (logical) return logicalConversion(logical, to);
+  if (logical) return logicalConversion(logical, to, times);
   // A connector sends a type that it does not know as the bytes of its text.
   if (from.kind === "BYTES" && to.kind === "STRING" && textMeaningOf(from))
     return (bytes) => textOf(bytes as Uint8Array);
@@ -134,17 +135,25 @@ function specialConversion(from: DataType, to: DataType, timeDigits: TimeDigits 
     return (value) => Math.fround(value as number);
   if (from.kind === "STRING" && to.kind !== "STRING") return connectJsonReader(to);
   const isInteger = from.kind === "INTEGER" || from.kind === "BIGINT";
-  return isInteger && isTime(to) ? schemalessReader(to, timeDigits) : undefined;
+  return isInteger && isTime(to) ? schemalessReader(to, times) : undefined;
 }
 
 /** Returns undefined if the value keeps its plain meaning, as microseconds do in a BIGINT. */
-function logicalConversion(logical: LogicalType, to: DataType): Conversion | undefined {
+function logicalConversion(logical: LogicalType, to: DataType, times: TimeOptions): Conversion | undefined {
   if (to.kind === "STRING") return (value) => logicalText(logical, logicalInput(value));
   if (logical.kind === "interval" && to.kind === "BIGINT") return (value) => intervalMicros(logical.read(value));
   if (logical.kind === "decimal" && (to.kind === "DECIMAL" || to.kind === "DOUBLE")) {
     const read = (value: Value) => logical.read(logicalInput(value));
     return to.kind === "DECIMAL" ? (value) => read(value).fit(to) : (value) => read(value).toNumber();
   }
+  // A migration keeps the records whose values are equal in the new type.
+  if (logical.kind === "decimal" && (to.kind === "INTEGER" || to.kind === "BIGINT"))
+    return (value) => checkedInteger(to, wholeOf(logical.read(logicalInput(value))));
+  if (logical.kind === "date" && to.kind.startsWith("TIMESTAMP"))
+    return (value) => {
+      const days = logical.read(value);
+      return timeOf(Number.isFinite(days) ? BigInt(days * DAY_MS) * NANOS_PER_UNIT[3] : days, to, times);
+    };
   if (to.kind !== "DATE" && !isTime(to)) return undefined;
   if (logical.kind === "date" && to.kind === "DATE")
     return (value) => withoutInfinity(logical.read(value), TIME_MS_MAX / DAY_MS);
@@ -154,8 +163,14 @@ function logicalConversion(logical: LogicalType, to: DataType): Conversion | und
   const commonMicros = to.kind === "TIMESTAMP(6)" ? commonMicrosOf(logical) : undefined;
   return (value) => {
     if (!fits) throw new ValueError(`a ${logical.kind} cannot be read as ${to.kind}`);
-    return commonMicros?.(value) ?? timeOf(logical.read(value) as bigint | number, to);
+    return commonMicros?.(value) ?? timeOf(logical.read(value) as bigint | number, to, times);
   };
+}
+
+function wholeOf(number: Decimal): number | bigint {
+  const whole = number.toBigInt();
+  if (number.compare(Decimal.of(whole)) !== 0) throw new ValueError(`${excerpt(String(number))} is not an integer`);
+  return checkedInt64(whole);
 }
 
 /** As in Debezium's numeric mode, a month has 365.25 / 12 days. */
@@ -170,20 +185,21 @@ function withoutInfinity(value: number, max: number): number {
   return Number.isFinite(value) ? value : Math.sign(value) * max;
 }
 
-function timeOf(nanos: bigint | number, to: DataType): Value {
+function timeOf(nanos: bigint | number, to: DataType, { rejectsMicros }: TimeOptions): Value {
   const bounded = typeof nanos === "number" ? BigInt(withoutInfinity(nanos, TIME_MS_MAX)) * NANOS_PER_UNIT[3] : nanos;
+  if (rejectsMicros && !hasMicros(to) && (bounded / NANOS_PER_UNIT[6]) % 1000n !== 0n) throw lostMicros(to);
   return checkedInteger(to, checkedInt64(splitNanos(bounded, NANOS_PER_UNIT[hasMicros(to) ? 6 : 3]).units));
 }
 
-function schemalessReader(to: DataType, timeDigits: TimeDigits | undefined): (json: unknown) => Value {
-  const read = presentReader(to, timeDigits);
+function schemalessReader(to: DataType, times: TimeOptions): (json: unknown) => Value {
+  const read = presentReader(to, times);
   return (json) => (json === null || json === undefined ? null : read(json));
 }
 
 /** Returns the reader for JSON that has no schema and is not null. */
-function presentReader(to: DataType, timeDigits: TimeDigits | undefined): (json: unknown) => Value {
+function presentReader(to: DataType, times: TimeOptions): (json: unknown) => Value {
   if (to.kind === "STRUCT") {
-    const fields = to.fields.map(({ name, type }) => ({ name, read: schemalessReader(type, timeDigits) }));
+    const fields = to.fields.map(({ name, type }) => ({ name, read: schemalessReader(type, times) }));
     // Records nearly always spell a field as the previous one did.
     const spellings = fields.map(({ name }) => name);
     return (json) => {
@@ -200,7 +216,7 @@ function presentReader(to: DataType, timeDigits: TimeDigits | undefined): (json:
     };
   }
   if (to.kind === "ARRAY") {
-    const element = schemalessReader(to.element, timeDigits);
+    const element = schemalessReader(to.element, times);
     return (json) => elementsOf(json).map(element);
   }
   const plain = connectJsonReader(to);
@@ -208,9 +224,10 @@ function presentReader(to: DataType, timeDigits: TimeDigits | undefined): (json:
   if (!isTime(to)) return plain;
   return (json) => {
     if (typeof json !== "bigint" && !Number.isInteger(json)) return plain(json);
+    const { timeDigits } = times;
     if (timeDigits === undefined)
       throw new ValueError("no schema names the unit of this time; set TIME_UNIT, such as to 'microseconds'");
-    return timeOf(BigInt(json as number) * NANOS_PER_UNIT[timeDigits], to);
+    return timeOf(BigInt(json as number) * NANOS_PER_UNIT[timeDigits], to, times);
   };
 }
 

@@ -36,7 +36,14 @@ it.each([
   ["has 1 records, but 2 were expected", { outputs: [output, output] }],
   ["only 0 were expected", { outputs: [] }],
   ["No stream or table has the topic t", { outputs: [{ ...output, topic: "t" }] }],
-  ["The processing log begins with", { inputs: [{ topic: "s", key: "a", value: "no object" }] }],
+  ["failed to decode the record", { inputs: [{ topic: "s", key: "a", value: "no object" }] }],
+  [
+    "The processing log begins with",
+    {
+      inputs: [{ topic: "s", key: "a", value: "no object" }],
+      properties: { "ksql.fail.on.deserialization.error": false },
+    },
+  ],
   [
     "`N` BIGINT, but `K` STRING KEY, `N` INTEGER",
     { post: { sources: [{ name: "T", schema: "K STRING KEY, N INT" }] } },

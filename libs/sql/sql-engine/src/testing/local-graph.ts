@@ -60,7 +60,7 @@ export class LocalGraph {
   }
 
   add(query: QueryDefinition, options: TopologyOptions): void {
-    const onFailure = failureHandler(options.log ?? (() => {}), failurePolicyOf(query, { isView: true }));
+    const onFailure = failureHandler(options.log ?? (() => {}), failurePolicyOf(query));
     const view = this.graph.add(viewPlanOf(query, options), query.sink, { onFailure });
     this.remove(query.sink.name);
     this.views.set(query.sink.name, { view, rows: new Map() });

@@ -177,7 +177,7 @@ export class Workbench {
       cacheBytesMax: 1 << 20,
       idleMsMax: -1,
       committed: this.running.get(started.id)?.task.positions(),
-      onFailure: failureHandler(log, failurePolicyOf(started, { isView: started.sink.view !== undefined })),
+      onFailure: failureHandler(log, failurePolicyOf(started)),
     });
     this.running.set(started.id, { task, topics: subtopology.sourceTopics, materialization });
   }
@@ -191,6 +191,9 @@ export const SHOP = `
 
 /** The properties that select ksqlDB's dialect. */
 export const KSQL = { "moldau.sql.dialect": "ksql" };
+
+/** The properties with which the standard dialect continues after a record that fails. */
+export const SKIPPING = { "ksql.fail.on.deserialization.error": "false", "moldau.fail.on.expression.error": "false" };
 
 /** A workbench with the sources of `SHOP`, after a script. */
 export function shop(script = "", properties?: Session["properties"]): Promise<Workbench> {

@@ -61,7 +61,15 @@ function placeOf(source: Source, sources: Sources): Pick<Relation, "schema" | "n
   return { schema: "public", name: publicName(source.name, (each) => sources.has(each)) };
 }
 
-export function publicColumns({ columns }: Source): Source["columns"] {
+/** The columns with the names that clients see. */
+export function publicColumns(source: Source): Source["columns"] {
+  const columns = foldedColumns(source);
+  const names = new Set(columns.map(({ name }) => name));
+  return columns.map((each) => (each.spelling && !names.has(each.spelling) ? { ...each, name: each.spelling } : each));
+}
+
+/** A query finds a column by this name, and also by its spelling. */
+function foldedColumns({ columns }: Source): Source["columns"] {
   const names = new Set(columns.map(({ name }) => name));
   return columns.map((column) => ({ ...column, name: publicName(column.name, (name) => names.has(name)) }));
 }
@@ -96,6 +104,6 @@ export function findSource(written: RelationName, sources: Sources, database: Da
 export function respelled(source: Source): Source {
   return {
     ...source,
-    columns: publicColumns(source).map((column) => ({ ...column, name: swapCase(column.name) })),
+    columns: foldedColumns(source).map((column) => ({ ...column, name: swapCase(column.name) })),
   };
 }

@@ -1,6 +1,6 @@
 // The names that PostgreSQL gives to the columns of a result that have no alias.
 import type { Field } from "@moldau/rows";
-import type { Expression, ViewQuery } from "@moldau/sql";
+import type { Column, Expression, ViewQuery } from "@moldau/sql";
 import { postgresTypeOf } from "../types/postgres-types";
 import { swapCase } from "./names";
 
@@ -21,9 +21,9 @@ export function withColumnNames(query: ViewQuery): ViewQuery {
   return { ...query, terms: query.terms.with(0, { ...first, items }) };
 }
 
-export function resultFieldOf({ name, type }: Field): Field {
+export function resultFieldOf({ name, spelling, type }: Field & Pick<Column, "spelling">): Field {
   const postgres = postgresTypeOf(type);
-  return { name: name === OF_TYPE ? (postgres.element ?? postgres).name : swapCase(name), type };
+  return { name: name === OF_TYPE ? (postgres.element ?? postgres).name : (spelling ?? swapCase(name)), type };
 }
 
 /**

@@ -3,6 +3,7 @@ import type { Row } from "@moldau/rows";
 import {
   type Access,
   descendantsOf,
+  DIALECT,
   planScan,
   pullContext,
   type Query,
@@ -15,7 +16,7 @@ import {
   USE_DUCKDB,
   withStandardOperators,
 } from "@moldau/sql";
-import { contextOf, dialectOf, failurePolicyOf } from "@moldau/sql-engine";
+import { contextOf, failurePolicyIn } from "@moldau/sql-engine";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { QueryRun } from "../running/query-run";
@@ -95,13 +96,18 @@ export async function readRows(
   const { source, access, matches, used } = scan;
   const { host, reader, tables } = services;
   if (source.view) return readView(scan, request, services, run, visit);
+  const { properties } = request.session;
+  // A query on a captured table always has the standard dialect.
+  const policy = failurePolicyIn({
+    properties: { ...properties, ...(source.changeFormat && { [DIALECT]: "standard" }) },
+  });
   if (source.kind === "TABLE") {
     const running = host.runningQueryOf(source.name);
     const retentionMs = running?.materialization.retentionMs;
     const expired = retentionMs && (await services.expiredWindows.warningOf(scan, retentionMs, request.session.ports));
     if (expired) run.errors.note(expired);
-    if (running) await readStores(scan, request, services, run, visit);
-    else await tables.read(scan, run, visit);
+    if (running && !running.hasInvalidRows) await readStores(scan, request, services, run, visit);
+    else await tables.read(scan, policy, run, visit);
     return;
   }
   const spans = await reader.spansOf(source.topic, {
@@ -109,8 +115,6 @@ export async function readRows(
     ...access,
     warn: (message) => run.errors.note(message),
   });
-  const { session } = request;
-  const policy = failurePolicyOf({ ...session, dialect: dialectOf(session), sources: [source] }, { isPull: true });
   const each = decoding(source, { host, errors: run.errors, used, policy }, ({ row, isTombstone }) =>
     !isTombstone && matches(row) ? visit(row) : undefined,
   );
@@ -128,7 +132,7 @@ function readView(scan: RowScan, request: QueryRequest, services: Services, run:
     if (host.runningQueryOf(source.name)) return readStores(scan, request, services, run, visit, done);
     // Rows of the store that have already been returned must not be mixed with those of the topic.
     if (done.size > 0 || (host.progressOf(source.name) && !(await hasRecords()))) return false;
-    await tables.read(scan, run, visit);
+    await tables.read(scan, failurePolicyIn({}), run, visit);
     return true;
   });
 }

@@ -1,4 +1,4 @@
-// A view cannot be read while it is being computed, or is known to be wrong. Most clients never show a warning, so its readers wait, and
+// A view cannot be read while it is being computed, stands still, or is known to be wrong. Most clients never show a warning, so its readers wait, and
 // then fail.
 import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, timerMs } from "@moldau/base";
@@ -12,7 +12,7 @@ const COMPUTING_MS_MAX = 15_000;
 const FAULT_MS_MAX = 2_000;
 const BACKOFF = { firstMs: 10, maxMs: 250 };
 
-type Host = Pick<QueryHost, "progressOf" | "faultOf">;
+type Host = Pick<QueryHost, "progressOf" | "whyUnreadable">;
 
 /** Waits before the next attempt. */
 export async function backOff(retries: number, signal: AbortSignal): Promise<void> {
@@ -20,7 +20,7 @@ export async function backOff(retries: number, signal: AbortSignal): Promise<voi
   await delay(timerMs(waitMs), undefined, { signal }).catch(() => signal.throwIfAborted());
 }
 
-/** Repeats `hasResult` until it is true. Rejects with 409 if the view stays wrong, if its query has stopped, or takes too long. */
+/** Repeats `hasResult` until it is true. Rejects with 409 if the view stays wrong or stopped, or takes too long. */
 export async function untilResult(
   view: Source,
   host: Host,
@@ -32,10 +32,10 @@ export async function untilResult(
   for (let retries = 0; !(await hasResult()); retries++) {
     const waitedMs = performance.now() - startMs;
     const { obstacle, isNew } = host.progressOf(view.name) ?? {};
-    const fault = host.faultOf(view);
+    const fault = host.whyUnreadable(view);
     if (fault !== undefined && waitedMs >= (isNew ? COMPUTING_MS_MAX : FAULT_MS_MAX))
       throw failure(`cannot be read, because ${fault}`);
-    if (obstacle !== undefined && (fault === undefined || isNew)) throw failure(`has no result, because ${obstacle}`);
+    if (obstacle !== undefined && isNew) throw failure(`has no result, because ${obstacle}`);
     if (waitedMs >= COMPUTING_MS_MAX)
       throw failure("is still being computed. Try again later; SHOW VIEWS shows its lag.");
     await backOff(retries, signal);
@@ -50,5 +50,5 @@ export async function untilReadable(sources: readonly Source[], host: Host, sign
 
 /** False only for a view. */
 export function isReadable(source: Source, host: Host): boolean {
-  return !source.view || (host.progressOf(source.name)?.isNew !== true && host.faultOf(source) === undefined);
+  return !source.view || (host.progressOf(source.name)?.isNew !== true && host.whyUnreadable(source) === undefined);
 }

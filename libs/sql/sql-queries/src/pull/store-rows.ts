@@ -125,7 +125,7 @@ export function tableOf(name: string, host: QueryHost): RunningTable {
 
 /** The rows of a view that follows commits. Undefined unless they are a whole result without a fault. @throws if it runs elsewhere */
 export function readableSnapshotOf(view: Source, host: QueryHost): StoreSnapshot | undefined {
-  return host.faultOf(view) === undefined ? tableOf(view.name, host).wholeSnapshot?.() : undefined;
+  return host.whyUnreadable(view) === undefined ? tableOf(view.name, host).wholeSnapshot?.() : undefined;
 }
 
 /** The keys to look up; undefined for a scan. The store of a view has its keys as text, in which numbers have another order. */

@@ -1,24 +1,27 @@
 // Pull queries on a table that no query materializes. The first one copies the table's topic into memory, and each
 // later one reads only what has been added. A table that is too large for that is read in full by every query.
 import type { IncomingRecord } from "@moldau/client";
-import { type Row, typesEqual, type Value } from "@moldau/rows";
+import { type Row, typesEqual, type Value, type ValueError } from "@moldau/rows";
 import {
   bytesOfValue,
   columnsOf,
   compareValues,
   copyValue,
   identityOf,
+  quoteName,
   RowOrder,
   type Source,
   sortInSteps,
+  SqlError,
 } from "@moldau/sql";
-import type { SourceRecord } from "@moldau/sql-engine";
+import type { FailurePolicy, SourceRecord } from "@moldau/sql-engine";
 import type { QueryHost } from "../host";
 import type { PartitionSpan } from "../reads/cursor";
 import { decoding } from "../reads/decode";
-import type { TopicReader } from "../reads/topic-reader";
+import type { RecordVisitor, TopicReader } from "../reads/topic-reader";
 import type { QueryRun } from "../running/query-run";
 import { RecordErrors } from "../running/record-errors";
+import { InvalidRows } from "./invalid-rows";
 import type { RowScan, RowVisitor } from "./row-scan";
 
 const IDLE_MS = 5 * 60_000;
@@ -35,7 +38,10 @@ interface Entry {
 
 /** The latest rows of each key. */
 class TableRows {
-  bytes = 0;
+  readonly invalid: InvalidRows;
+  /** The columns that have another type in the newest row than in the declaration. */
+  retyped: SourceRecord["retyped"];
+  private rowBytes = 0;
   private readonly entries = new Map<Value, Entry>();
   /** Undefined after a key was added. */
   private ordered: readonly Entry[] | undefined;
@@ -49,21 +55,33 @@ class TableRows {
 
   constructor(
     private readonly source: Source,
-    errors: RecordErrors,
+    private readonly errors: RecordErrors,
+    registry: QueryHost["registry"],
   ) {
+    this.invalid = new InvalidRows(source, registry);
     this.order = new RowOrder(source, errors.count);
   }
 
-  /**
-   * Applies a record of the topic, and returns the change in bytes. The last two values of a windowed row are the bounds of its
-   * window.
-   */
-  apply({ key, row, isTombstone }: SourceRecord, { partition, timestampMs }: IncomingRecord): number {
-    if (key === null) return 0;
+  get bytes(): number {
+    return this.rowBytes + this.invalid.bytes;
+  }
+
+  /** Applies a record that cannot be read. `key` is from `InvalidRows.keyOf`. */
+  reject(record: IncomingRecord, key: Row | undefined, error: ValueError): void {
+    if (this.invalid.add(record, key, error)) return;
+    const { topic, partition, offset } = record;
+    this.errors.count({ stage: "deserialization", message: error.message, topic, partition, offset });
+  }
+
+  /** Applies a record of the topic. The last two values of a windowed row are the bounds of its window. */
+  apply({ key, row, isTombstone, retyped }: SourceRecord, { partition, timestampMs }: IncomingRecord): void {
+    if (key === null) return;
     const identity = identityOf(key);
     const entry = this.entries.get(identity) ?? { key: copyValue(key), rows: [], partition, timestampMs };
     // Only timestamps order the records of a key in several partitions.
-    if (partition !== entry.partition && timestampMs < entry.timestampMs && !this.source.window) return 0;
+    if (partition !== entry.partition && timestampMs < entry.timestampMs && !this.source.window) return;
+    this.invalid.remove(key, row);
+    if (retyped || !isTombstone) this.retyped = retyped;
     if (this.source.window) this.order.check([key, row.slice(-2)], { partition, timestampMs });
     else if (isTombstone) this.order.check(key, { partition, timestampMs });
     else if (entry.rows.length === 0) this.order.compare(key, { partition, timestampMs });
@@ -84,17 +102,14 @@ class TableRows {
       this.ordered = undefined;
       this.additions++;
     }
-    this.bytes += change;
-    return change;
+    this.rowBytes += change;
   }
 
-  /** Returns the change in size. */
-  clear(): number {
-    const { bytes } = this;
+  clear(): void {
     this.entries.clear();
-    [this.ordered, this.bytes] = [undefined, 0];
+    this.invalid.clear();
+    [this.ordered, this.rowBytes] = [undefined, 0];
     this.additions++;
-    return -bytes;
   }
 
   /** A scan returns the rows in the order of their keys, as a state store does. */
@@ -133,7 +148,7 @@ interface Copy {
   /** The next offset to apply, by partition. */
   readonly offsets: Map<number, number>;
   usedMs: number;
-  /** The errors of skipped records. Every query that reads the copy reports them. */
+  /** The errors of records without a key. Every query that reads the copy reports them. */
   readonly errors: RecordErrors;
 }
 
@@ -161,8 +176,8 @@ export class TableCache {
     return bytes;
   }
 
-  /** The result includes every record that was committed before the call. */
-  async read(scan: RowScan, run: QueryRun, visit: RowVisitor): Promise<void> {
+  /** The result includes every record that was committed before the call. @throws InvalidRecord */
+  async read(scan: RowScan, policy: FailurePolicy, run: QueryRun, visit: RowVisitor): Promise<void> {
     const { source, used } = scan;
     const spans = await this.reader.spansOf(source.topic, {
       start: "earliest",
@@ -173,10 +188,16 @@ export class TableCache {
     const readsAll = columnsOf(source, "value").every(
       ({ name, type }) => !used || (used.has(name) && typesEqual(type, used.get(name)!)),
     );
-    if (copy?.errors.hasSkipped && !readsAll) copy = await this.update(source, used, spans, run);
-    const rows = copy?.rows;
-    if (rows) run.errors.include(copy!.errors);
-    await (rows ?? (await this.matchingRows(scan, spans, run))).read(scan, run, visit);
+    if (copy?.rows?.invalid.size && !readsAll) copy = await this.update(source, used, spans, run);
+    if (copy?.rows) run.errors.include(copy.errors);
+    const rows = copy?.rows ?? (await this.matchingRows(scan, spans, run));
+    const retyped = rows.retyped?.find((name) => used?.has(name) ?? true);
+    if (retyped !== undefined)
+      throw new SqlError(
+        `The column ${quoteName(source.name)}.${quoteName(retyped)} has another type in the database. Declare the table again with CREATE OR REPLACE.`,
+      );
+    rows.invalid.report(scan.access.keys, policy, run.errors);
+    await rows.read(scan, run, visit);
   }
 
   close(): void {
@@ -202,9 +223,11 @@ export class TableCache {
       offsets.set(partition, offset + 1);
       return true;
     };
-    const onTruncated = ifOrdered(source, (record) => void (claim(record) && rows.clear()));
-    const apply = decoding(source, { host: this.host, errors: copy.errors, used, onTruncated }, (decoded, record) => {
-      if (claim(record) && rows.apply(decoded, record) > 0) this.makeRoom(copy);
+    const apply = this.visitorOf({ source, used }, rows, copy.errors, (record, change) => {
+      if (!claim(record)) return;
+      const { bytes } = rows;
+      change();
+      if (rows.bytes > bytes) this.makeRoom(copy);
     });
     try {
       await this.reader.scan(missing, run, apply);
@@ -218,16 +241,32 @@ export class TableCache {
 
   /** Keeps only the rows that match WHERE, in the query's own memory. */
   private async matchingRows({ source, matches, used }: RowScan, spans: readonly PartitionSpan[], run: QueryRun) {
-    const rows = new TableRows(source, run.errors);
-    const onTruncated = ifOrdered(source, () => run.memory.charge(rows.clear()));
-    const apply = decoding(
-      source,
-      { host: this.host, errors: run.errors, used, onTruncated },
-      ({ key, row, isTombstone }, record) =>
-        run.memory.charge(rows.apply({ key, row, isTombstone: isTombstone || !matches(row) }, record)),
-    );
+    const rows = new TableRows(source, run.errors, this.host.registry);
+    const apply = this.visitorOf({ source, used, matches }, rows, run.errors, (_record, change) => {
+      const { bytes } = rows;
+      change();
+      run.memory.charge(rows.bytes - bytes);
+    });
     await this.reader.scan(spans, run, apply);
     return rows;
+  }
+
+  /** Passes `perform` the change that each record makes to the rows. */
+  private visitorOf(
+    { source, used, matches }: Pick<RowScan, "source" | "used"> & Partial<Pick<RowScan, "matches">>,
+    rows: TableRows,
+    errors: RecordErrors,
+    perform: (record: IncomingRecord, change: () => void) => void,
+  ): RecordVisitor {
+    const onTruncated = ifOrdered(source, (record) => perform(record, () => rows.clear()));
+    const onInvalid = async (record: IncomingRecord, error: ValueError): Promise<void> => {
+      const key = await rows.invalid.keyOf(record);
+      perform(record, () => rows.reject(record, key, error));
+    };
+    return decoding(source, { host: this.host, errors, used, onTruncated, onInvalid }, (decoded, record) => {
+      const isExcluded = matches !== undefined && !decoded.isTombstone && !matches(decoded.row);
+      perform(record, () => rows.apply(isExcluded ? { ...decoded, isTombstone: true } : decoded, record));
+    });
   }
 
   private copyOf(source: Source, used: RowScan["used"], topicId: string): Copy {
@@ -238,7 +277,7 @@ export class TableCache {
     const copy =
       known?.origin === origin
         ? known
-        : { origin, rows: new TableRows(source, errors), offsets: new Map(), usedMs: 0, errors };
+        : { origin, rows: new TableRows(source, errors, this.host.registry), offsets: new Map(), usedMs: 0, errors };
     // A table that was too large is tried again when its entry has expired.
     if (copy.rows) copy.usedMs = performance.now();
     this.copies.delete(name);

@@ -1,4 +1,5 @@
 // SELECT … EMIT CHANGES and EMIT FINAL.
+import { ValueError } from "@moldau/rows";
 import {
   columnsOf,
   isSimpleSelect,
@@ -10,18 +11,19 @@ import {
   type SelectShape,
   type Source,
   SqlError,
+  TimestampError,
   withStandardOperators,
 } from "@moldau/sql";
 import {
   contextOf,
-  dialectOf,
   entryOfSkipped,
   failureHandler,
-  type FailurePolicy,
-  failurePolicyOf,
+  failurePolicyIn,
+  InvalidRecord,
   planSelect,
   warnOfNewerTables,
 } from "@moldau/sql-engine";
+import type { RecordFailure } from "@moldau/topology";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import { decoding } from "../reads/decode";
 import type { RecordVisitor } from "../reads/topic-reader";
@@ -63,14 +65,19 @@ function startOf({ sources, settings }: QueryRequest): "earliest" | "latest" {
   return settings.start ?? (sources.every(({ kind }) => kind === "TABLE") ? "earliest" : "latest");
 }
 
-function policyOf({ session, sources }: QueryRequest): FailurePolicy {
-  return failurePolicyOf({ ...session, dialect: dialectOf(session), sources });
-}
-
 function resultsOf({ distinct = false }: Query, request: QueryRequest, run: QueryRun): PushResults {
   const { start, cacheBytesMax } = request.settings;
   const startsWithRows = start === undefined && startOf(request) === "earliest";
   return new PushResults(run, { isDistinct: distinct, cacheBytesMax, startsWithRows });
+}
+
+/** The error for a failure that has ended the query. Undefined if the cause is not in the record, such as an outage. */
+function errorOf({ stage, record, error }: RecordFailure, sources: readonly Source[]): SqlError | undefined {
+  if (error instanceof SqlError) return error;
+  if (!(error instanceof ValueError)) return undefined;
+  const source = sources.find(({ topic }) => topic === record?.topic);
+  const isUnreadable = stage === "deserialization" || error instanceof TimestampError;
+  return source && isUnreadable ? new InvalidRecord(record!, error, source) : new SqlError(error.message);
 }
 
 /** A filter and a projection need no topology. */
@@ -87,7 +94,7 @@ function planStateless(query: Query, request: QueryRequest, { reader, host, rece
     const order = new RowOrder(source, run.errors.count);
     const visit = decoding(
       source,
-      { host, errors: run.errors, recent, used, policy: policyOf(request) },
+      { host, errors: run.errors, recent, used, policy: failurePolicyIn(session) },
       ({ row, key, isTombstone }, record) => {
         const isMatch = !isTombstone && matches(row);
         if (source.kind === "STREAM") {
@@ -134,12 +141,20 @@ function planStateful(query: Query, request: QueryRequest, { reader, host }: Ser
       if (plan.resultKind === "STREAM") results.append(row);
       else results.update([key, window ? [window.startMs, window.endMs] : null], row, isTombstone);
     });
+    const handle = failureHandler((entry) => session.log?.(entry), failurePolicyIn(session));
+    // The task's own error names its steps, and has no remedy.
+    let cause: SqlError | undefined;
+    const onFailure: typeof handle = (failure) => {
+      const decision = handle(failure);
+      if (decision === "fail") cause ??= errorOf(failure, sources);
+      return decision;
+    };
     const task = await MemoryTask.start(topology, run.memory, request.settings, {
       onAhead: () =>
         run.errors.note(
           "A row's time is in the future, so it closes no window early. Check the clock of its producer.",
         ),
-      onFailure: failureHandler((entry) => session.log?.(entry), policyOf(request)),
+      onFailure,
       onSkipped: (skipped) => session.log?.(entryOfSkipped(skipped)),
       onLate: ({ timestampMs, streamTimeMs }) => {
         const message =
@@ -168,6 +183,8 @@ function planStateful(query: Query, request: QueryRequest, { reader, host }: Ser
       const order = dependsOnTime && idleMs > 0 ? { idleMs, timeOf, wrongClocks } : undefined;
       const onCaughtUp = () => task.onCaughtUp(run)?.then(results.onCaughtUp) ?? results.onCaughtUp();
       await reader.follow(spans, run, visit, { onCaughtUp, order, deadlineMs: () => task.deadlineMs });
+    } catch (error) {
+      throw cause ?? error;
     } finally {
       task.close();
     }

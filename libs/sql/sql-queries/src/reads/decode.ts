@@ -20,12 +20,14 @@ interface DecodingOptions {
   readonly used?: UsedColumns | undefined;
   /** Without it, a truncate event is a record that cannot be decoded. */
   readonly onTruncated?: ((record: IncomingRecord) => void) | undefined;
+  /** Takes the place of `policy` and `errors` for a record that cannot be decoded. */
+  readonly onInvalid?: (record: IncomingRecord, error: ValueError) => ReturnType<RecordVisitor>;
 }
 
 /** Decodes records for `visit`. A record that cannot be decoded is logged, and skipped unless the policy forbids that. */
 export function decoding(
   source: Source,
-  { host, errors, recent, used, policy, onTruncated }: DecodingOptions,
+  { host, errors, recent, used, policy, onTruncated, onInvalid }: DecodingOptions,
   visit: (decoded: SourceRecord, record: IncomingRecord) => ReturnType<RecordVisitor>,
 ): RecordVisitor {
   const codec = sourceCodec(source, host.registry, used);
@@ -43,18 +45,18 @@ export function decoding(
     if (lacksKey(decoded)) host.onRecordError(entryOf(NO_KEY, record), [record.topic]);
     return visitRow(decoded, record);
   };
-  const skip = (error: ValueError, record: IncomingRecord): void => {
-    if (policy?.failsAt({ stage: "deserialization", error }, record.topic))
-      throw new InvalidRecord(record, error.message);
+  const skip = (error: ValueError, record: IncomingRecord): ReturnType<RecordVisitor> => {
+    if (onInvalid) return onInvalid(record, error);
+    if (policy?.failsAt({ stage: "deserialization", error })) throw new InvalidRecord(record, error, source);
     errors.count(entryOf(error.message, record));
   };
-  const reject = (error: unknown, record: IncomingRecord): void => {
+  const reject = (error: unknown, record: IncomingRecord): ReturnType<RecordVisitor> => {
     if (!(error instanceof ValueError)) throw error;
     if (hasReplacedKey(error, record)) return;
     if (error instanceof TableTruncated && onTruncated) return onTruncated(record);
     recent?.set(record, definition, error);
     host.onRecordError(entryOf(error.message, record), [record.topic]);
-    skip(error, record);
+    return skip(error, record);
   };
   return (record) => {
     const known = recent?.get(record, definition);

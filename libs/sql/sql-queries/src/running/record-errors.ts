@@ -25,6 +25,7 @@ export class RecordErrors {
 
   /** Counts an error that is already in the processing log. */
   readonly count = (entry: LogEntry): void => {
+    if (entry.stopsQuery) return;
     // The record was not skipped, so this is only a note.
     if (entry.isKept && entry.stage === "deserialization") return this.note(entry.message);
     this.total++;
@@ -43,10 +44,6 @@ export class RecordErrors {
     this.notes.add(message);
     this.unreportedNotes.push(message);
     this.onFirst?.();
-  }
-
-  get hasSkipped(): boolean {
-    return this.total > 0;
   }
 
   /** Adds the errors of records that were read before this query. */

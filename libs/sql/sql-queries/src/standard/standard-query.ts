@@ -1,8 +1,10 @@
 // Runs a SELECT of the standard dialect once, over the current rows of its sources. Unlike a pull query of ksqlDB, it can have
 // joins, subqueries and everything else that a view can have.
-import type { Field, Row, Value } from "@moldau/rows";
+import type { Row, Value } from "@moldau/rows";
 import {
+  type Column,
   type Expression,
+  namesWithHeirs,
   outputOf,
   planRelations,
   type QueryContext,
@@ -28,10 +30,12 @@ export type Input =
   | { readonly source: Source; readonly rows: readonly Row[] };
 
 export class StandardQuery {
-  readonly columns: readonly Field[];
+  readonly columns: readonly Pick<Column, "name" | "spelling" | "type">[];
   readonly limit: number;
   /** The views, tables and streams that the query reads. */
   readonly sources: readonly Source[];
+  /** The same, with `isOnly` where the query has FROM ONLY. */
+  readonly named: readonly Source[];
   private readonly root: ViewNode;
   private readonly offset: number;
   private readonly operator: Operator;
@@ -47,8 +51,10 @@ export class StandardQuery {
     const sources = inputs.map(({ source }) => source);
     const { node, columns, orderBy, limit = Infinity, offset = 0 } = planRelations(query, sources, context);
     [this.root, this.limit, this.offset] = [node, limit, offset];
-    this.columns = columns.map(({ name, column }) => ({ name, type: column.type }));
+    this.columns = columns.map(({ name, spelling, column }) => ({ name, spelling, type: column.type }));
     this.sources = [...new Set(inputs.flatMap((input) => ("stored" in input ? input.stored : [])))];
+    const withHeirs = namesWithHeirs(query);
+    this.named = this.sources.map((each) => (withHeirs.has(each.name) ? each : { ...each, isOnly: true }));
     const ids = outputOf(node).map(({ id }) => id);
     this.positions = columns.map(({ column }) => ids.indexOf(column.id));
     this.operator =

@@ -48,19 +48,31 @@ export class CaptureWatch {
     return this.marks.markOf(topic)?.stale !== undefined;
   }
 
-  /** Why a query that reads only these topics lacks rows of inheriting tables, as sentences that begin in lower case. */
-  omissionOf(topics: readonly string[]): string | undefined {
-    for (const topic of topics) {
-      const unread = this.marks.markOf(topic)?.heirs?.filter((heir) => !topics.includes(heir)) ?? [];
+  /** Why a query that reads only these sources lacks rows of inheriting tables, as sentences that begin in lower case. */
+  omissionOf(sources: readonly Pick<Source, "topic" | "isOnly">[]): string | undefined {
+    for (const { topic } of sources.filter(({ isOnly }) => !isOnly)) {
+      const unread =
+        this.marks.markOf(topic)?.heirs?.filter((heir) => sources.every((each) => each.topic !== heir)) ?? [];
       if (unread.length > 0)
-        return `${unread.join(", ")} INHERITS the table of ${topic}, which has only its own rows here. Add the inheriting tables to the view with UNION ALL.`;
+        return `${unread.join(", ")} INHERITS the table of ${topic}, which has only its own rows here. Add the inheriting tables with UNION ALL, or write FROM ONLY.`;
     }
     return undefined;
   }
 
+  /** Whether a capture no longer has the topic's table, and no other connector writes the topic. */
+  isAbandoned(topic: string): boolean {
+    const isOfCapture = this.marks.captureWithPrefixOf(topic) !== undefined;
+    return isOfCapture && !this.marks.markOf(topic) && this.otherWritersOf(topic).length === 0;
+  }
+
+  private otherWritersOf(topic: string) {
+    const capture = this.marks.captureWithPrefixOf(topic);
+    return this.connectors.filter(({ name, writes }) => name !== capture && writes.includes(topic));
+  }
+
   private problemOfUnmarked(topic: string): string | undefined {
     const capture = this.marks.captureWithPrefixOf(topic);
-    const writers = this.connectors.filter(({ name, writes }) => name !== capture && writes.includes(topic));
+    const writers = this.otherWritersOf(topic);
     if (capture !== undefined && writers.length === 0)
       return `the capture ${capture} no longer writes ${topic}. Its table was renamed, dropped or left out, or has lost its key. To see the tables, run: moldau capture show ${shellWord(capture)}`;
     const failed = writers.find(({ hasFailed }) => hasFailed)?.name;

@@ -22,16 +22,20 @@ import {
 } from "./records";
 import { ServiceState } from "./service-state";
 
-/** Stores the one command of a change, and resolves with its number when this server has applied it. */
+/** Stores the next command of a change, and resolves with its number when this server has applied it. */
 export type Append = (record: Omit<CommandRecord, "version" | "sequence">) => Promise<number>;
 
 export interface StoreEvents {
+  /** Carries out `ServiceState.unfinished`, before any other change. */
+  finishTransaction(append: Append): Promise<void>;
   onCommand(): void;
   onServer(): void;
   onElected(): void;
 }
 
 const CATCH_UP_MS = 5_000;
+/** It includes a failover of the leader. */
+const TRANSACTION_MS_MAX = 30_000;
 const SIGN_OFF_MS = 1_000;
 const ELECTION_POLL_MS = 100;
 
@@ -103,6 +107,14 @@ export class CommandStore {
     );
   }
 
+  /** Resolves when the catalog shows no part of a transaction. Rejects with 503 if that takes too long. */
+  async untilSettled(): Promise<void> {
+    const isSettled = () => this.state.unfinished.length === 0;
+    if (!isSettled()) await this.changed.until(isSettled, TRANSACTION_MS_MAX);
+    if (!isSettled())
+      throw new HttpError(503, "A committed transaction is still changing views. The log of the leader has the cause.");
+  }
+
   /**
    * Runs `work` on the latest state, while no other change runs. Every server that joins or leaves causes an election,
    * which the leader usually wins again. `work` is then repeated, unless it has stored its command.
@@ -113,7 +125,11 @@ export class CommandStore {
     const deadlineMs = performance.now() + 2 * election.sessionTimeoutMs;
     for (;;) {
       try {
-        return await this.topics.change("commands", (write) => work(this.appendWith(write)));
+        return await this.topics.change("commands", async (write) => {
+          const append = this.appendWith(write);
+          if (this.state.unfinished.length > 0) await this.events?.finishTransaction(append);
+          return work(append);
+        });
       } catch (error) {
         const mayLead = election.leader === undefined || election.leader === election.url;
         if (!(error instanceof NotLeader) || !mayLead || this.isClosed || performance.now() > deadlineMs) throw error;
@@ -193,11 +209,11 @@ export class CommandStore {
    * ignored.
    */
   private appendWith(write: Write): Append {
-    const sequence = this.state.sequence + 1;
+    let { sequence } = this.state;
     return async (record) => {
       if (this.failure !== undefined) throw this.failure;
-      await write([commandRecord({ sequence, ...record })]);
-      return sequence;
+      await write([commandRecord({ sequence: sequence + 1, ...record })]);
+      return ++sequence;
     };
   }
 

@@ -5,6 +5,7 @@ import { randomUUID } from "node:crypto";
 import type { StoredRecord } from "@moldau/services-kit";
 import { COMMAND_LOG_VERSION, type LoggedCommand, loggedCommand } from "@moldau/sql";
 import type { IncidentId } from "@moldau/problems";
+import type { TopicPort } from "@moldau/sql-engine";
 import type { Grant } from "../security/acl-grants";
 
 /** A topic for whose partitions a query has had offsets since its creation. */
@@ -33,6 +34,15 @@ export interface CommandRecord extends LoggedCommand {
   readonly shortenedInputs?: readonly string[] | undefined;
   /** Set for a view that does not follow commits: the servers record when it has first caught up. */
   readonly recordsFirstBuild?: true | undefined;
+  /** The record commits a transaction. Its own command is empty, and the next records carry out these steps. */
+  readonly steps?: readonly PlannedStep[] | undefined;
+  /** The record carries out the next step of a transaction. */
+  readonly isStep?: true | undefined;
+}
+
+export interface PlannedStep extends Pick<CommandRecord, "commandId" | "command" | "principal" | "grants"> {
+  /** The topic of the step's view, if it must first be deleted, because it belongs to a view that an earlier step drops. */
+  readonly newTopic?: Parameters<TopicPort["create"]> | undefined;
 }
 
 /** What a query keeps from the command that has created it. */

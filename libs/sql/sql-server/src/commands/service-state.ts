@@ -1,7 +1,7 @@
 import { BoundedMap } from "@moldau/base";
 import { applyCommand, type Catalog, EMPTY_CATALOG, type PersistentQuery } from "@moldau/sql";
 import type { Grant } from "../security/acl-grants";
-import type { CommandRecord, Launch } from "./records";
+import type { CommandRecord, Launch, PlannedStep } from "./records";
 
 export interface StoredQuery extends PersistentQuery, Launch {
   readonly applicationId: string;
@@ -37,6 +37,8 @@ export class ServiceState {
   readonly endedWriters = new Map<string, string>();
   /** The number of the last command that has terminated a query, or has moved one to the shared graph. */
   lastTermination = -1;
+  /** The steps of a committed transaction that no record has carried out yet. Any other command cancels them. */
+  unfinished: readonly PlannedStep[] = [];
   /** The principals that have created the sources and types. */
   readonly owners = { sources: new Map<string, string | undefined>(), types: new Map<string, string | undefined>() };
   /** The result of the latest command with each id. */
@@ -47,6 +49,7 @@ export class ServiceState {
     const { sequence, commandId, principal } = record;
     if (sequence !== this.sequence + 1) throw new Error(`it has the number ${sequence}, not ${this.sequence + 1}`);
     this.sequence = sequence;
+    this.unfinished = record.steps ?? (record.isStep ? this.unfinished.slice(1) : []);
     try {
       this.statuses.set(commandId, { principal, ...this.execute(record) });
     } catch (error) {

@@ -104,10 +104,15 @@ export function tableNamesOf(topics: readonly string[], prefix: string): Map<str
   });
   const isShared = (name: string): boolean => tables.filter((each) => each.name === name).length > 1;
   const names = new Map<string, string>();
-  for (const { topic, schema, name } of tables) {
-    const usual = isShared(name) && schema !== "PUBLIC" ? `${schema}_${name}` : name;
+  const hasPrefix = ({ schema, name }: (typeof tables)[number]) => isShared(name) && schema !== "PUBLIC";
+  // A name goes to the table that PostgreSQL would read for it without quotes.
+  const rankOf = (table: (typeof tables)[number]) =>
+    2 * Number(hasPrefix(table)) + Number(/[A-Z]/.test(table.topic.slice(prefix.length)));
+  for (const table of tables.toSorted((a, b) => rankOf(a) - rankOf(b))) {
+    const { topic, schema, name } = table;
+    const usual = hasPrefix(table) ? `${schema}_${name}` : name;
     // Names that differ only in case keep it.
     names.set(names.has(usual) ? topic.slice(prefix.length + 1) : usual, topic);
   }
-  return names;
+  return new Map([...names].sort(([, a], [, b]) => (a < b ? -1 : 1)));
 }

@@ -1,11 +1,11 @@
 // A dry run of several statements, each of which sees the sources, topics and schemas of the earlier ones.
 import type { Caller } from "@moldau/services-kit";
 import { applyCommand, type Catalog } from "@moldau/sql";
-import { deleteTopicOf, type Ports, prepare, type RegisteredSchema, type TopicShape } from "@moldau/sql-engine";
+import { deleteTopicOf, type Ports, type RegisteredSchema, type TopicShape } from "@moldau/sql-engine";
 import { type Static, stringMap, Type } from "@moldau/validation";
 import { sessionOf, type SqlNode } from "../sql-node";
 import { readScript } from "../statements/read-script";
-import { authorizeChange, authorizeTopics } from "../statements/run-command";
+import { prepareChecked } from "../statements/run-command";
 import { reasonOf } from "./definitions";
 
 const text = Type.String();
@@ -47,19 +47,17 @@ export async function dryRun(
   caller: Caller,
 ): Promise<{ catalog: Catalog; error?: Failure & { cause: unknown } }> {
   await node.store.refresh();
+  await node.store.untilSettled();
   const ports = withoutWrites(node.clients.of(caller).ports, request);
   let { catalog } = node.store.state;
   for (const [index, { ksql, streamsProperties = {} }] of request.statements.entries()) {
     try {
-      for (const { statement, properties } of await readScript(ksql, {
+      for (const { statement, properties, text } of await readScript(ksql, {
         properties: streamsProperties,
         variables: {},
       })) {
-        await authorizeChange(statement, { node, caller });
         const session = { ...sessionOf(node, caller, properties), catalog, ports };
-        const command = await prepare(statement, session, {
-          authorize: (topics) => authorizeTopics(topics, { node, caller }),
-        });
+        const command = await prepareChecked(statement, session, { node, caller, text });
         ({ catalog } = applyCommand(catalog, command));
         await deleteTopicOf(command, { catalog, ports });
       }

@@ -24,6 +24,7 @@ import type { SqlNode } from "../sql-node";
 import { ASSERT_TIMEOUT_MS_MAX } from "../statements/assertions";
 import { readScript, type ScriptStep } from "../statements/read-script";
 import { needsLeader, runStatement } from "../statements/run-statement";
+import { runTransaction } from "../statements/run-transaction";
 import type { StatementContext } from "../statements/statement-context";
 import { statementErrorOf } from "./errors";
 
@@ -35,6 +36,8 @@ const ksqlRequest = Type.Object({
   streamsProperties: anyValues,
   sessionVariables: anyValues,
   commandSequenceNumber: nullish(Type.Integer()),
+  /** Set by a server that passes a transaction of the PostgreSQL port to the leader. */
+  isTransaction: nullish(Type.Boolean()),
 });
 const parseRequest = Type.Object({ scripts: Type.Array(Type.String(), { maxItems: 10_000 }) });
 const captureRequest = Type.Object({ capture: Type.String({ maxLength: 249 }) });
@@ -84,9 +87,10 @@ export class StatementRoutes {
       .list(caller)
       .map(({ id }) => id);
     if (steps.some(({ statement }) => needsLeader(statement, pushQueryIds))) {
-      return this.onLeader(exchange, body, () => this.runSteps(steps, exchange, caller));
+      return this.onLeader(exchange, body, () => this.runSteps(steps, exchange, caller, request));
     }
     await store.refresh();
+    await store.untilSettled();
     return this.runSteps(steps, exchange, caller);
   }
 
@@ -147,6 +151,7 @@ export class StatementRoutes {
     steps: readonly ScriptStep[],
     { request, response }: Exchange,
     caller: Caller,
+    { isTransaction }: { isTransaction?: boolean | null } = {},
   ): Promise<object[]> {
     const closed = new AbortController();
     response.once("close", () => closed.abort());
@@ -156,6 +161,10 @@ export class StatementRoutes {
     const warn = (message: string): void => void warnings.add(message);
     const audit: StatementContext["audit"] = (names) =>
       auditChange(this.node.settings.log, { request, principal: caller.principal, api: "POST /ksql", names });
+    if (isTransaction) {
+      await runTransaction(steps, { ...shared, warn, audit });
+      return [{ warnings: [...warnings].map((message) => ({ message })) }];
+    }
     for (const step of steps) {
       step.warnings.forEach(warn);
       try {

@@ -1,5 +1,6 @@
 // Whether the streams and tables that persistent queries write are up to date, as far as this server knows. A result that is only out
-// of date has had its rows at an earlier time, and its readers get a warning. A view that is wrong cannot be read.
+// of date has had its rows at an earlier time, and its readers get a warning. A view that is wrong or stands still cannot be read,
+// and neither can a table whose query cannot get past a record.
 import { countText } from "@moldau/base";
 import { affectedTopicWarning } from "@moldau/extensions";
 import { quoteName, type Source, SqlError } from "@moldau/sql";
@@ -15,11 +16,16 @@ import { FAULT_KINDS, REMEDIES } from "./view-faults";
 const WARNINGS_MAX = 3;
 const LAG_MS_MAX = 10_000;
 
+type Named = Pick<Source, "name" | "topic" | "isOnly">;
+
 interface Problem {
   /** A sentence that begins in lower case. */
   readonly text: string;
-  /** Whether the result is wrong or incomplete. */
-  readonly isFault: boolean;
+  /**
+   * With `wrong`, the result is wrong or incomplete. With `stopped`, it stands still until a query is resumed or restarts, and with
+   * `stuck` until one is changed. With `late`, it catches up by itself.
+   */
+  readonly kind: "wrong" | "stuck" | "stopped" | "late";
 }
 
 export class Freshness {
@@ -29,11 +35,20 @@ export class Freshness {
     private readonly state: ServiceState,
     private readonly runner: Pick<QueryRunner, "queries" | "isBuilding">,
     private readonly shared: Pick<SharedIncidents, "affectedTopics">,
-    private readonly captures: Pick<CaptureWatch, "problemOf" | "shortageOf" | "isRepairing" | "omissionOf">,
+    private readonly captures: Pick<
+      CaptureWatch,
+      "problemOf" | "isAbandoned" | "shortageOf" | "isRepairing" | "omissionOf"
+    >,
   ) {}
 
-  /** @throws SqlError if the server or a restore has stopped the query of a table, so that its state may be wrong */
-  requireTrusted(table: string): void {
+  /**
+   * @throws SqlError if a record has stopped a query on which the table depends, or if the server or a restore has stopped its
+   * own, so that its state may be wrong
+   */
+  requireTrusted(source: Named): void {
+    const table = source.name;
+    const stuck = this.problemsOf(source).find(({ kind }) => kind === "stuck");
+    if (stuck) throw new SqlError(`${quoteName(table)} cannot be read, because ${stuck.text}`);
     const { id, pauseReason, sink } = this.writersOf(table).find((query) => query.pauseReason !== undefined) ?? {};
     if (id === undefined) return;
     throw new SqlError(
@@ -48,7 +63,7 @@ export class Freshness {
     const [query] = this.writersOf(view);
     if (query === undefined) return undefined;
     const hosted = this.runner.queries.get(query.id);
-    const isStopped = query.isPaused || query.pauseReason !== undefined || hosted?.hasError;
+    const isStopped = query.isPaused || query.pauseReason !== undefined || hosted?.hasError || hosted?.isStuck();
     return {
       isNew: this.runner.isBuilding(query),
       lagMs: hosted?.lagMs() ?? 0,
@@ -57,7 +72,7 @@ export class Freshness {
   }
 
   /** Returns the warnings for a query that reads this source. */
-  warningsOf(source: Pick<Source, "name" | "topic">, { isPull }: { isPull: boolean }): string[] {
+  warningsOf(source: Named, { isPull }: { isPull: boolean }): string[] {
     // A push query receives the missing rows later, so it needs no warning while a query starts.
     const delayOf = (query: StoredQuery) => this.delayOf(query) ?? (isPull ? this.startProblemOf(query) : undefined);
     const problems = this.problemsOf(source, delayOf).slice(0, WARNINGS_MAX);
@@ -65,43 +80,50 @@ export class Freshness {
   }
 
   /** Why a view is wrong or incomplete, with the remedy, as sentences that begin in lower case. */
-  faultOf(view: Pick<Source, "name" | "topic">): string | undefined {
-    return this.problemsOf(view).find(({ isFault }) => isFault)?.text;
+  faultOf(view: Named): string | undefined {
+    return this.problemsOf(view).find(({ kind }) => kind === "wrong")?.text;
+  }
+
+  /** Like `faultOf`, but also for a view that stands still. */
+  whyUnreadable(view: Named): string | undefined {
+    const problems = this.problemsOf(view);
+    return (problems.find(({ kind }) => kind === "wrong") ?? problems.find(({ kind }) => kind !== "late"))?.text;
   }
 
   /** Checks the source and, transitively, all from which it is derived. */
-  private problemsOf(
-    source: Pick<Source, "name" | "topic">,
-    delayOf?: (query: StoredQuery) => string | undefined,
-  ): Problem[] {
+  private problemsOf(source: Named, delayOf?: (query: StoredQuery) => string | undefined): Problem[] {
     const problems: Problem[] = [];
-    const add = (text: string | undefined, isFault: boolean) => text !== undefined && problems.push({ text, isFault });
+    const add = (text: string | undefined, kind: Problem["kind"]) =>
+      text !== undefined && problems.push({ text, kind });
     const upstream = new Map([[source.name, source.topic]]);
     // Records that retention has deleted matter only if the topic is read directly, or if they were gone when a query was
     // created.
     const shortened = new Set(this.writersOf(source.name).length === 0 ? [source.topic] : []);
+    const read = [source];
     for (const [name, topic] of upstream) {
       const ofCapture = this.captures.problemOf(topic);
-      add(ofCapture, false);
+      add(ofCapture, ofCapture && this.captures.isAbandoned(topic) ? "stopped" : "late");
       if (this.shared.affectedTopics.has(topic) && this.writersOf(name).every(({ kind }) => kind === "SOURCE"))
-        add(ofCapture === undefined ? `${affectedTopicWarning(topic)}.` : undefined, true);
+        add(ofCapture ?? `${affectedTopicWarning(topic)}.`, "wrong");
       const ended = this.state.endedWriters.get(name);
-      add(ended && `the query ${ended} was terminated.`, false);
+      if (ended)
+        add(`the query ${ended} was terminated.`, this.state.catalog.sources.get(name)?.view ? "stopped" : "late");
       for (const query of this.writersOf(name)) {
         const hosted = this.runner.queries.get(query.id);
         const fault = hosted && faultOfQuery(query, hosted);
         const problem = this.obstacleOf(query) ?? (fault === undefined ? delayOf?.(query) : undefined);
-        add(problem && `the query ${query.id} ${problem}`, false);
-        add(fault && `the query ${query.id} ${fault}`, true);
+        add(problem && `the query ${query.id} ${problem}`, kindOfDelay(query, hosted));
+        add(fault && `the query ${query.id} ${fault}`, "wrong");
         for (const each of query.sources) upstream.set(each.name, each.topic);
+        read.push(...query.sources);
         for (const each of query.shortenedInputs ?? []) shortened.add(each);
         // A shared view stays at the last commit while a capture repairs a table. Any other query shows the work in progress.
         for (const each of query.sink.view?.isShared ? [] : query.sources)
-          if (this.captures.isRepairing(each.topic)) add(this.captures.problemOf(each.topic), true);
+          if (this.captures.isRepairing(each.topic)) add(this.captures.problemOf(each.topic), "wrong");
       }
     }
-    add(this.captures.omissionOf([...upstream.values()]), true);
-    for (const topic of shortened) add(this.captures.shortageOf(topic), true);
+    add(this.captures.omissionOf(read), "wrong");
+    for (const topic of shortened) add(this.captures.shortageOf(topic), "wrong");
     return problems.filter(({ text }, index) => problems.findLastIndex((each) => each.text === text) === index);
   }
 
@@ -112,7 +134,9 @@ export class Freshness {
     const hosted = this.runner.queries.get(id);
     if (hosted === undefined) return "has not started yet.";
     // The error itself can quote records that the caller may not read.
-    return hosted.hasError ? `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.` : undefined;
+    return hosted.hasError || hosted.isStuck()
+      ? `has failed. Run EXPLAIN ${quoteName(id)}; to see its error.`
+      : undefined;
   }
 
   private delayOf({ id }: StoredQuery): string | undefined {
@@ -143,6 +167,12 @@ export class Freshness {
     }
     return this.writers.bySink.get(source) ?? [];
   }
+}
+
+/** An outage ends by itself, and so does the wait for a start. */
+function kindOfDelay({ isPaused }: StoredQuery, hosted: HostedQuery | undefined): Problem["kind"] {
+  if (hosted?.isStuck()) return "stuck";
+  return isPaused || hosted?.hasStopped ? "stopped" : "late";
 }
 
 /** Why the result of the query is wrong, with the remedy, as a text that follows the query's name. */

@@ -4,12 +4,20 @@
 // running → waiting, when it fails; waiting → stopped, after the backoff or when it is replaced.
 import { backoffMs, timerMs } from "@moldau/base";
 import type { Admin } from "@moldau/client";
-import { type FunctionRegistry, type LogEntry, SqlError, type ViewFault, ViewOverBudget } from "@moldau/sql";
+import {
+  FailedExpression,
+  type FunctionRegistry,
+  type LogEntry,
+  SqlError,
+  type ViewFault,
+  ViewOverBudget,
+} from "@moldau/sql";
 import {
   entryOfSkipped,
   failureHandler,
   failurePolicyOf,
   type Ports,
+  skippingOf,
   topologyOf,
   viewPlanOf,
 } from "@moldau/sql-engine";
@@ -119,6 +127,8 @@ export class HostedQuery {
   /** The timer of the backoff after a failure. */
   private waiting: NodeJS.Timeout | undefined;
   private hasFailed = false;
+  /** Set when a run has failed at a record, until a later one has got past it. `remedy` is empty if the error has one. */
+  private stuck: { readonly run: RunningQuery | undefined; readonly remedy: string } | undefined;
   /** How far the query has come since its last start: whether its tasks have run, and have processed the input that they found. */
   private progress: "starting" | "catching up" | "caught up" = "starting";
   /** Whether `hasCaughtUp` has ever been true. Unlike `progress`, a restart of the query does not reset it. */
@@ -153,6 +163,7 @@ export class HostedQuery {
     if (query.sequence !== this.query.sequence) {
       this.errors = [];
       this.retries = 0;
+      this.stuck = undefined;
       this.endWait();
     }
     if (objection !== undefined && objection !== this.objection) this.report(objection, "USER");
@@ -176,7 +187,17 @@ export class HostedQuery {
 
   /** An outage counts, so that health and pull queries report that the result stands still. */
   get hasError(): boolean {
-    return this.hasFailed || this.objection !== undefined || this.running?.execution.outage !== undefined;
+    return this.hasStopped || this.running?.execution.outage !== undefined;
+  }
+
+  get hasStopped(): boolean {
+    return this.hasFailed || this.objection !== undefined;
+  }
+
+  /** Whether a record stops the query. Unlike `hasStopped`, that also holds during each new attempt. */
+  isStuck(): boolean {
+    if (this.stuck && this.stuck.run !== this.running && this.isCaughtUp()) this.stuck = undefined;
+    return this.stuck !== undefined;
   }
 
   hasIncident(kind: IncidentKind): boolean {
@@ -272,13 +293,29 @@ export class HostedQuery {
   private drop(entry: LogEntry, reason = reasonOf(entry)): void {
     const { id, sources } = this.query;
     const { incidents } = this.services;
+    const inputs = sources.map(({ topic }) => topic);
+    this.services.processingLog.write(id, { ...entry, reason }, inputs);
+    if (entry.stopsQuery) return;
     const incident = incidentOf(this.query, entry, reason);
     if (incident && !followsRows(this.query, incident.kind)) incidents.add(this.query, incident.kind, incident.message);
     this.tracer.fail(`see the processing log (${reason})`);
     this.failedRecords++;
     this.dropped[reason] = (this.dropped[reason] ?? 0) + 1;
-    const inputs = sources.map(({ topic }) => topic);
-    this.services.processingLog.write(id, { ...entry, reason }, inputs);
+  }
+
+  /** The handler of failed records. It notes those at which each restart will fail again. */
+  private handlerOf(log: (entry: LogEntry) => void): ReturnType<typeof failureHandler> {
+    const policy = failurePolicyOf(this.query);
+    return (failure) => {
+      if (failure.error instanceof FailedExpression) this.stuck = { run: this.running, remedy: "" };
+      const logAndNote = (entry: LogEntry): void => {
+        log(entry);
+        if (!entry.stopsQuery) return;
+        const repeat = this.query.kind === "INSERT" ? "create the query again" : "repeat the statement with OR REPLACE";
+        this.stuck = { run: this.running, remedy: `To skip such records, ${repeat} after ${skippingOf(failure)}` };
+      };
+      return failureHandler(logAndNote, policy)(failure);
+    };
   }
 
   /** Queues a step that starts, stops, pauses or resumes the query, so that it matches its stored state. */
@@ -371,7 +408,7 @@ export class HostedQuery {
         return plan();
       },
       traceRecord: this.tracer.optionFor(query, settings.querySpans ?? settings.tracing),
-      onFailure: failureHandler(log, failurePolicyOf(query, { isView: true })),
+      onFailure: this.handlerOf(log),
       onSkipped: (skipped) => log(entryOfSkipped(skipped)),
       onFaults: (faults, isPublished) => this.onFaults(faults, isPublished),
       onError: (error) => void (this.running?.execution === execution && this.onFailed(error)),
@@ -388,7 +425,7 @@ export class HostedQuery {
       const fault = faults.find((each) => each.kind === kind);
       const isNew = fault && this.messageOf(kind) !== textOfFault(fault);
       if (isNew) incidents.set(this.query, kind, textOfFault(fault));
-      if (isNew && (kind === "invalid_row" || kind === "changed_key")) onUnfitRow();
+      if (isNew && kind !== "inexact_value") onUnfitRow();
       if (!fault && isPublished) incidents.end(this.query, kind);
     }
   }
@@ -399,10 +436,10 @@ export class HostedQuery {
     const { runtime, functions, registry, settings, internalTopicConfigs } = this.services;
     const log = (entry: LogEntry): void => this.drop(entry);
     const numberOf = (name: string) => (name in query.properties ? Number(query.properties[name]) : undefined);
-    const isView = query.sink.view !== undefined;
-    if (isView) requireExactlyOnce(settings);
+    if (query.sink.view) requireExactlyOnce(settings);
     const { onColumn } = new MissingColumns(query, this.services.incidents);
-    const plan = topologyOf(query, { functions, registry, log, onColumn });
+    const budgetScale = (settings.viewBudgetPercent ?? 100) / 100;
+    const plan = topologyOf(query, { functions, registry, log, onColumn, budgetScale });
     this.plan = plan.topology.plan(query.applicationId);
     this.progress = "starting";
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {
@@ -421,7 +458,7 @@ export class HostedQuery {
         log({ stage: "processing", kind: "late", message, ...positionOf(record) });
       },
       onSkippedRecord: (skipped) => log(entryOfSkipped(skipped)),
-      onFailure: failureHandler(log, failurePolicyOf(query, { isView })),
+      onFailure: this.handlerOf(log),
       onStateChange: (state) => void (state === "RUNNING" && this.onRunning()),
       onError: (error) => void (this.running?.execution === topology && this.onFailed(error)),
     });
@@ -443,9 +480,11 @@ export class HostedQuery {
     this.hasFailed = true;
     this.lacksOffsets =
       error instanceof MissingOffsets || (error instanceof StreamsRuntimeError && error.code === "NO_OFFSET");
+    const excess = excessIn(error);
+    const message = error.message.replace(RESET_ADVICE, SQL_RESET_ADVICE);
     if (error instanceof OutdatedView) this.requestRebuild(error);
-    else if (error instanceof ViewOverBudget) this.requestPause(error);
-    else this.report(error.message.replace(RESET_ADVICE, SQL_RESET_ADVICE), "UNKNOWN");
+    else if (excess) this.requestPause(excess);
+    else this.report(this.stuck?.remedy ? `${message.replace(/\.$/, "")}. ${this.stuck.remedy}` : message, "UNKNOWN");
     if (hasRunLong) this.retries = 0;
     const pauseMs = backoffMs({ firstMs: retryInitialMs, maxMs: retryMaxMs }, this.retries++, Math.random());
     this.endWait();
@@ -491,6 +530,12 @@ export class HostedQuery {
   private remember(errorMessage: string, type: QueryError["type"]): void {
     this.errors = [...this.errors, { timestamp: Date.now(), errorMessage, type }].slice(-ERRORS_MAX);
   }
+}
+
+/** The runtime wraps the error of a topology's step. */
+function excessIn(error: unknown): ViewOverBudget | undefined {
+  if (error instanceof ViewOverBudget) return error;
+  return error instanceof Error ? excessIn(error.cause) : undefined;
 }
 
 /** The incident that a record error causes, if the result may now be wrong. */

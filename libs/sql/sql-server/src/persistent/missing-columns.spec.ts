@@ -16,6 +16,7 @@ function open() {
     const incidents = new Incidents({ state, incidents: stored, writeIncident } as never, () => {});
     const { onColumn } = new MissingColumns(query, incidents);
     const hosted = {
+      isStuck: () => false,
       lagMs: () => 0,
       backlog: () => 0,
       initialBacklog: () => 0,
@@ -28,6 +29,7 @@ function open() {
       {
         problemOf: () => undefined,
         shortageOf: () => undefined,
+        isAbandoned: () => false,
         isRepairing: () => false,
         omissionOf: () => undefined,
       },

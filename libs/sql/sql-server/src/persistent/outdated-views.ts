@@ -28,21 +28,32 @@ export async function checkView(query: StoredQuery, admin: Admin): Promise<strin
   );
   if (checked.length === 0) return undefined;
   const policies = await admin.topicConfigValues(
-    inputs.map(({ topic }) => topic),
+    checked.map(({ topic }) => topic),
     "cleanup.policy",
   );
   for (const { topic } of checked) {
     if (!policies.get(topic)?.includes("compact") || !(await mayHaveMissedDeletes(admin, query, topic))) continue;
     const reason = `compaction may have removed deletes from ${topic} that it had not read`;
-    const expiring = inputs
-      .filter((each) => policies.get(each.topic) !== "compact")
-      .flatMap((each) => Array.from({ length: each.partitions }, (_, partition) => ({ topic: each.topic, partition })));
-    const starts = expiring.length === 0 ? [] : [...(await admin.listOffsets(expiring, "earliest")).values()];
-    if (starts.some((start) => start !== 0))
+    if (!(await hasAllInput(admin, query)))
       return `The view may have surplus rows, because ${reason}. It is not computed again, because retention has deleted other records of its sources.`;
     throw new OutdatedView(reason);
   }
   return undefined;
+}
+
+/** Whether retention has deleted no record of the sources, so that a view can be computed again. */
+export async function hasAllInput(admin: Admin, { sources }: StoredQuery): Promise<boolean> {
+  const names = sources.map(({ topic }) => topic);
+  const inputs = await describeExisting(admin, names);
+  const policies = await admin.topicConfigValues(
+    inputs.map(({ topic }) => topic),
+    "cleanup.policy",
+  );
+  const expiring = inputs
+    .filter(({ topic }) => policies.get(topic) !== "compact")
+    .flatMap(({ topic, partitions }) => Array.from({ length: partitions }, (_, partition) => ({ topic, partition })));
+  const starts = expiring.length === 0 ? [] : [...(await admin.listOffsets(expiring, "earliest")).values()];
+  return starts.every((start) => start === 0);
 }
 
 /** Compaction keeps a tombstone for `delete.retention.ms`, so only an unread offset that is older can have been one. */

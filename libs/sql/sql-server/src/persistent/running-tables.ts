@@ -12,11 +12,13 @@ export function runningTableOf(
   const query = id === undefined ? undefined : state.queries.get(id);
   if (query === undefined) return undefined;
   if (query.sink.view?.isShared) return sharedViews.tableOf(query);
-  const running = runner.queries.get(query.id)?.running;
+  const hosted = runner.queries.get(query.id);
+  const running = hosted?.running;
   const { materialization, topology } = running?.logged ?? {};
   // The state of a replaced query has the columns of its earlier definition.
   if (!materialization || !topology || running!.query.sequence !== query.sequence) return undefined;
-  return { materialization, topology, applicationId: query.applicationId };
+  const hasInvalidRows = query.kind === "SOURCE" && hosted!.hasIncident("invalid_row");
+  return { materialization, topology, applicationId: query.applicationId, hasInvalidRows };
 }
 
 /** Calls `read` as soon as these shared views show the same commit of their database, or with false after `waitMs`. */

@@ -6,7 +6,8 @@ import type { StoredQuery } from "../commands/service-state";
 
 export const REMEDIES = {
   changed_key: "Drop that table with CASCADE, and create it and its views again.",
-  missing_column: "Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW without that column.",
+  missing_column:
+    "Declare the table again with CREATE OR REPLACE, and run CREATE OR REPLACE VIEW without that column. If its type has changed, drop the view and create it again.",
   invalid_row:
     "The processing log lists the records. Correct or delete their rows, or declare the table again with CREATE OR REPLACE, and create the view again.",
   inexact_value:
@@ -21,7 +22,7 @@ export function followsRows({ sink }: StoredQuery, kind: IncidentKind): kind is 
 }
 
 export function missingColumnText({ table, column }: { table: string; column: string }): string {
-  return `The rows of ${quoteName(table)} no longer have the column ${quoteName(column)}, so the view reads it as NULL.`;
+  return `The rows of ${quoteName(table)} no longer have the column ${quoteName(column)}, or have it with another type.`;
 }
 
 /** A sentence that quotes no value. */

@@ -46,7 +46,7 @@ export class Admission {
 
   /** On the leader, moves the stored views that can move. */
   startMove(): void {
-    if (!this.store.election.isLeader || this.settings.sharesViews === false) return;
+    if (!this.store.election.isLeader) return;
     this.isRequested = this.moving !== undefined;
     this.moving ??= this.move()
       .then(this.afterMove)
@@ -67,6 +67,7 @@ export class Admission {
    * command for the rest.
    */
   private async move(): Promise<void> {
+    if (this.settings.sharesViews === false) return;
     const { store } = this;
     const { sequence, queries } = store.state;
     const unshared = [...queries.values()].filter(({ sink }) => sink.view && !sink.view.isShared);
@@ -106,10 +107,10 @@ export class Admission {
     };
   }
 
-  /** The view must read a captured table or a view, and only tables without windows and shared views. `moving` count as shared. */
+  /** The view must read a captured table, a view or nothing, and only tables without windows and shared views. `moving` count as shared. */
   private obstacleInSources({ plan, sources }: Candidate, moving: ReadonlySet<string>): string | undefined {
-    if (!sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view))
-      return "it reads no captured table";
+    const readsCapture = sources.some(({ changeFormat, view }) => changeFormat?.name === "DEBEZIUM" || view);
+    if (sources.length > 0 && !readsCapture) return "it reads no captured table";
     for (const source of sources) {
       const name = quoteName(source.name);
       if (source.kind !== "TABLE" || source.window) return `${name} is a stream or has windows`;

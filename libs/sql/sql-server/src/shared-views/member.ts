@@ -59,12 +59,16 @@ export class Member implements ScheduledView {
     this.headers = headers.filter(({ name }) => !OWN_HEADERS.has(name));
   }
 
-  /** The view's position in each source topic. For an upstream view, it includes the transaction marker after the last record. */
+  /**
+   * The view's position in each source topic. For an upstream view, it includes the transaction marker after the last record. A view
+   * without sources has a position in its own topic, because its standing is stored with an offset.
+   */
   private positions(): Map<string, number> {
     const { feeds, upstream } = this.inputs;
+    const views = feeds.length + upstream.length > 0 ? upstream : [this.output];
     return new Map([
       ...feeds.map(({ topic, position }) => [topic, position] as const),
-      ...upstream.map(({ topic, end }) => [topic, end && end + 1] as const),
+      ...views.map(({ topic, end }) => [topic, end && end + 1] as const),
     ]);
   }
 

@@ -37,6 +37,7 @@ const RULES: readonly Rule[] = [
   { names: /^ksql\.functions\.collect_(?:list|set)\.limit$/, values: NUMBER },
   { names: /^ksql\.query\.pull\.(?:table\.scan|range\.scan|stream|limit\.clause)\.enabled$/, values: FLAG },
   { names: /^ksql\.(?:fail\.on\.deserialization\.error|timestamp\.throw\.on\.invalid)$/, values: FLAG },
+  { names: /^moldau\.fail\.on\.expression\.error$/, values: FLAG },
   { names: /^ksql\.persistence\.wrap\.single\.values$/, values: FLAG },
   { names: /^ksql\.(?:persistence\.default\.format\.(?:key|value)|output\.topic\.name\.prefix)$/ },
 ];

@@ -2,6 +2,7 @@
 import { type Caller, CLUSTER, HttpError } from "@moldau/services-kit";
 import {
   applyCommand,
+  type Catalog,
   type CatalogChange,
   type Command,
   commandOf,
@@ -9,11 +10,12 @@ import {
   parseStatement,
   type PersistentQuery,
   quoteName,
+  type Source,
   SqlError,
   type Statement,
   topicsOf,
 } from "@moldau/sql";
-import { deleteTopicOf, prepare, startsAtBeginning } from "@moldau/sql-engine";
+import { deleteTopicOf, prepare, type Session, startsAtBeginning } from "@moldau/sql-engine";
 import type { Append } from "../commands/command-store";
 import type { CommandRecord, Launch } from "../commands/records";
 import { newApplicationId } from "../persistent/clean-up";
@@ -30,27 +32,18 @@ import type { Entity, StatementContext } from "./statement-context";
  * @throws NotLeader
  */
 export async function runCommand(statement: Statement, context: StatementContext): Promise<Entity> {
-  const { node, caller, text } = context;
+  const { node, caller } = context;
   const { store } = node;
   const commandId = commandIdOf(statement);
   let inheritsPause = false;
   const { command, message, queryId, sequence } = await store.change(async (append) => {
-    await authorizeChange(statement, context);
     const session = { ...sessionOf(node, caller, context.properties), warn: context.warn };
-    const authorize = async (topics: ReturnType<typeof topicsOf>): Promise<void> => {
-      await authorizeTopics(topics, context);
-      if (statement.kind === "createView") await requireAllRows(topics.reads, node);
-    };
-    checkCapacity(node, statement);
-    if (statement.kind === "createView") requireExactlyOnce(node.settings);
-    const command = await prepare(statement, session, { text, authorize });
+    const command = await prepareChecked(statement, session, context);
     const { message, started } = applyCommand(session.catalog, command);
     const result = { command, message, queryId: started?.id ?? null };
     if (command.kind === "none") return { ...result, sequence: undefined };
     const launch = started && (await prepareLaunch(started, command, context));
-    const former =
-      started?.sink.view && store.state.queries.values().find(({ sink }) => sink.name === started.sink.name);
-    inheritsPause = former?.pauseReason !== undefined;
+    inheritsPause = replacesPausedView(started, node);
     return { ...result, sequence: await append({ commandId, principal: caller.principal, ...launch, command }) };
   });
   if (inheritsPause) await resumeReplacement(queryId!, context);
@@ -70,7 +63,29 @@ export async function runCommand(statement: Statement, context: StatementContext
   };
 }
 
-/** The server has paused the former query of a view. The new one has none of its state, and may have another cost. */
+/** Authorizes and checks a statement, creates its topics and schemas, and returns its command. */
+export async function prepareChecked(
+  statement: Statement,
+  session: Session,
+  context: Pick<StatementContext, "node" | "caller" | "text">,
+): Promise<Command> {
+  const { node, text } = context;
+  await authorizeChange(statement, context);
+  checkCapacity(session.catalog, statement, node);
+  if (statement.kind === "createView") requireExactlyOnce(node.settings);
+  return prepare(statement, session, {
+    text,
+    authorize: (topics) => authorizeTopics(topics, context),
+    checkView: (sources) => requireAllRows(sources, node),
+  });
+}
+
+/** Whether the server has paused the former query of a view. The new one has none of its state, and may have another cost. */
+export function replacesPausedView(started: PersistentQuery | undefined, { store }: SqlNode): boolean {
+  if (!started?.sink.view || !started.isPaused) return false;
+  return store.state.queries.values().some((each) => each.sink.name === started.sink.name && each.pauseReason);
+}
+
 async function resumeReplacement(queryId: string, { node: { store }, caller, text }: StatementContext): Promise<void> {
   const command = commandOf({ kind: "controlQuery", action: "RESUME", queryId }, text);
   await store.change(async (append) => {
@@ -113,7 +128,7 @@ export async function authorizeTopics(
 }
 
 /** Checks the permission to change what already exists, and what may belong to another user. */
-export async function authorizeChange(
+async function authorizeChange(
   statement: Statement,
   { node, caller }: Pick<StatementContext, "node" | "caller">,
 ): Promise<void> {
@@ -152,16 +167,15 @@ export async function authorizeChange(
   }
 }
 
-/** @throws SqlError if a view of these topics would lack rows that the same query has in the database */
-async function requireAllRows(topics: readonly string[], { captures }: SqlNode): Promise<void> {
-  await captures.marks.search(topics);
-  const omission = captures.omissionOf(topics);
+/** @throws SqlError if a view of these sources would lack rows that the same query has in the database */
+async function requireAllRows(sources: readonly Source[], { captures }: SqlNode): Promise<void> {
+  await captures.marks.search(sources.map(({ topic }) => topic));
+  const omission = captures.omissionOf(sources);
   if (omission !== undefined) throw new SqlError(`The view would lack rows, because ${omission}`);
 }
 
-function checkCapacity({ store, settings }: SqlNode, statement: Statement): void {
-  const { queries, catalog } = store.state;
-  if (queries.size < settings.persistentQueriesMax) return;
+function checkCapacity(catalog: Catalog, statement: Statement, { settings }: SqlNode): void {
+  if (catalog.queries.size < settings.persistentQueriesMax) return;
   const isSourceTable = statement.kind === "createSource" && statement.readOnly && statement.sourceKind === "TABLE";
   if (!isSourceTable && !("query" in statement)) return;
   if ("orReplace" in statement && catalog.sources.has(statement.name.text)) return;
@@ -191,7 +205,7 @@ async function prepareLaunch(
   return { ...launch, grants };
 }
 
-async function launchOf(
+export async function launchOf(
   query: PersistentQuery,
   { store, settings, captures }: SqlNode,
 ): Promise<Launch & Pick<CommandRecord, "applicationId">> {
@@ -208,7 +222,12 @@ async function launchOf(
 }
 
 /** The permissions that the caller must keep for the query to run. The ACLs are read twice, to detect a change during the check. */
-async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, command: Command): Promise<Grant[]> {
+export async function grantsFor(
+  node: SqlNode,
+  caller: Caller,
+  query: PersistentQuery,
+  command: Command,
+): Promise<Grant[]> {
   if (!node.settings.requiresAuthentication) return [];
   const accesses = [
     ...query.sources.map(({ topic }): Access => ({ operation: "read", topic })),
@@ -224,7 +243,7 @@ async function grantsFor(node: SqlNode, caller: Caller, query: PersistentQuery, 
   return grantsOf(acls, { principal: caller.principal, isAdministrator }, accesses);
 }
 
-function commandIdOf(statement: Statement): string {
+export function commandIdOf(statement: Statement): string {
   switch (statement.kind) {
     case "createSource":
     case "createAsSelect":

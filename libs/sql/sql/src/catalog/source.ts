@@ -8,6 +8,10 @@ export interface Column extends Field {
   readonly headerKey?: string | undefined;
   /** The generated key of a view, which `*` leaves out where no key is needed. */
   readonly isHidden?: boolean | undefined;
+  /** The name in a captured database, if it has capitals there. PostgreSQL's clients see it instead of the name in lower case. */
+  readonly spelling?: string | undefined;
+  /** Identifies the type in a capture's events from which the column was inferred, so that a migration is noticed. */
+  readonly eventType?: string | undefined;
 }
 
 export interface DataFormat extends RowFormat {
@@ -46,6 +50,8 @@ export interface Source {
         readonly keySinceMs?: number | undefined;
         /** The name of the database, if an event had it when the table was declared. */
         readonly database?: string | undefined;
+        /** Microseconds do not fit a column of milliseconds, which otherwise cuts them. */
+        readonly rejectsMicros?: true | undefined;
       }
     | undefined;
   /** Set if CREATE VIEW has defined the source. */
@@ -63,6 +69,8 @@ export interface Source {
     | undefined;
   /** Whether the source is read-only, as after CREATE SOURCE. */
   readonly readOnly: boolean;
+  /** Set among the sources of a view that names the table only with FROM ONLY. */
+  readonly isOnly?: true | undefined;
   /** The source was derived from a topic for one query, and is not in the catalog. */
   readonly isInferred?: boolean | undefined;
   /**

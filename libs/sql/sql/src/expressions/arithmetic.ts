@@ -156,9 +156,9 @@ function fold(
   return constant(Types[kind], value, at);
 }
 
-/** Arithmetic on NULL is NULL. In a lambda it fails, as in ksqlDB, so that the whole TRANSFORM or REDUCE is NULL. */
-function nullResult({ lambda }: Context): () => null {
-  if (lambda === undefined) return () => null;
+/** Arithmetic on NULL is NULL. In a lambda it can fail, as in ksqlDB, so that the whole TRANSFORM or REDUCE is NULL. */
+function nullResult({ lambda, scope }: Context): () => null {
+  if (lambda === undefined || scope.environment.stopsAtFailures) return () => null;
   return () => {
     throw new ValueError("a lambda cannot do arithmetic on NULL; use IFNULL or CASE");
   };

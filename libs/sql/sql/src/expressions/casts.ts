@@ -1,13 +1,25 @@
 // Compiles CAST. The standard dialect (`isStrict`) converts as PostgreSQL does. ksqlDB's dialect follows Java, and warns
 // where the result differs from standard SQL (`DEPARTURES`).
 
-import { type DataType, Decimal, hasMicros, Overflow, Types, type Value, withMicros } from "@moldau/rows";
+import {
+  checkedInt64,
+  type DataType,
+  DAY_MS,
+  Decimal,
+  hasMicros,
+  Overflow,
+  Types,
+  type Value,
+  ValueError,
+  withMicros,
+} from "@moldau/rows";
 import { DEPARTURES } from "../functions/departures";
 import {
   type Expression,
   type ExpressionOf,
   resolveDatabaseType,
   resolveType,
+  roundedTimeOf,
   SqlError,
   type TypeNode,
 } from "../syntax";
@@ -19,6 +31,10 @@ import { asTimeText, isTimeColumn } from "./times";
 
 export function compileCast(node: ExpressionOf<"cast">, context: Context): Operand {
   const { at } = node;
+  const rounded = roundedTimeOf(node.type);
+  if (rounded) return withDigits(compileCast({ ...node, type: rounded.exact }, context), rounded.digits);
+  if (isSmallint(node.type, context))
+    return asSmallint(compileCast({ ...node, type: { kind: "INTEGER", at } }, context));
   const given = metered(context.compile(node.operand, context), context);
   const type = targetOf(node.type, given, context);
   // Only a pull query, which has `startMs`, accepts the extra forms of `asTimeText`. In a stored query they have always been NULL.
@@ -38,6 +54,39 @@ export function compileCast(node: ExpressionOf<"cast">, context: Context): Opera
     // The cast may be in a branch that is never taken, so it fails only when a row reaches it.
   }
   return { type, evaluate: convert === unchanged ? evaluate : (row) => convert(evaluate(row)), at };
+}
+
+function isSmallint(type: TypeNode, { scope: { environment, customTypes } }: Context): boolean {
+  if (!environment.isStrict || environment.hasLenientTypes || type.kind !== "CUSTOM") return false;
+  return /^(?:SMALLINT|INT2)$/.test(type.name) && !customTypes?.has(type.name);
+}
+
+function asSmallint(integer: Operand): Operand {
+  const fits = (value: Value) => value === null || ((value as number) >= -(2 ** 15) && (value as number) < 2 ** 15);
+  if (integer.constant !== undefined && fits(integer.constant)) return integer;
+  const evaluate: Operand["evaluate"] = (row) => {
+    const value = integer.evaluate(row);
+    if (!fits(value)) throw new Overflow(`${value as number} overflows SMALLINT`);
+    return value;
+  };
+  return { type: integer.type, evaluate, at: integer.at };
+}
+
+/** Rounds a time. PostgreSQL counts timestamps from the year 2000, and rounds a half away from that. */
+function withDigits(time: Operand, digits: number): Operand {
+  const type = time.type!;
+  const unitsPerMs = hasMicros(type) ? 1000n : 1n;
+  const step = (1000n * unitsPerMs) / 10n ** BigInt(digits);
+  if (step <= 1n) return time;
+  const origin = type.kind.startsWith("TIMESTAMP") ? BigInt(Date.UTC(2000, 0)) * unitsPerMs : 0n;
+  const round = (value: Value): Value => {
+    if (value === null) return null;
+    const distance = BigInt(value as number) - origin;
+    const result = origin + ((distance + (distance < 0n ? -step : step) / 2n) / step) * step;
+    if (origin === 0n && result >= BigInt(DAY_MS) * unitsPerMs) throw new ValueError("a TIME cannot be 24:00:00");
+    return checkedInt64(result);
+  };
+  return { type, evaluate: (row) => round(time.evaluate(row)), at: time.at };
 }
 
 /** Resolves the target type. In the standard dialect, NUMERIC, TIME and TIMESTAMP are widened so that they keep all digits. */

@@ -1,3 +1,3 @@
 export * from "./compile";
 export * from "./scope";
-export { FailedExpression, failIfRequired } from "./failures";
+export { FAILS_ON_EXPRESSION, FailedExpression, failIfRequired } from "./failures";

@@ -13,7 +13,7 @@ import {
   SqlError,
 } from "../syntax";
 import { isNumeric } from "../values/common-type";
-import { hasVariableScale } from "../values/database-types";
+import { hasVariableScale, paddingOf } from "../values/database-types";
 import { checkedJson, jsonbText } from "../values/json-text";
 import {
   commonMeaning,
@@ -62,6 +62,7 @@ interface Site {
 const HAS_CITEXT_VARIANT = /^(?:REGEXP_\w+|REPLACE|SPLIT_PART|STRPOS|TRANSLATE)$/;
 const GIVES_INSTANT = /^(?:NOW|TO_TIMESTAMP)$/;
 const BUILDS_JSON = /^(?:JSONB?_BUILD_(?:OBJECT|ARRAY)|(?:ROW_)?TO_JSONB?)$/;
+const LIKE_ANY = /^(?:NOT_)?I?LIKE_ANY$/;
 const COMPARES = /^(?:EQUALS_ANY|GREATEST|LEAST)$/;
 
 const withoutMeaning = (operand: Operand): Operand =>
@@ -229,6 +230,8 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   const needsText = `${name.text} does not accept CITEXT or JSON. Cast the value to TEXT.`;
   if ((COMPARES.test(name.text) || HAS_CITEXT_VARIANT.test(name.text)) && args.some(has("citext")))
     throw new SqlError(needsText, at);
+  if (LIKE_ANY.test(name.text) && (has("citext")(first) || paddingOf(operandOf(first).type)))
+    throw new SqlError("For CITEXT and CHAR, write the patterns as ARRAY[…], or cast the value to TEXT.", at);
   if (COMPARES.test(name.text) && args.some(has("json"))) throw new SqlError(needsText, at);
   if (/^(?:GREATEST|LEAST)$/.test(name.text)) for (const arg of args) rejectUnordered(operandOf(arg).type, arg.at);
   if (name.text === "TEXTCAT" && args.some(has("json")) && args.every((arg) => isText(arg) || has("json")(arg)))

@@ -1,7 +1,7 @@
 // What a function consists of. A function has variants; a call binds the variant that fits its argument types.
 import { type DataType, type Value, ValueError } from "@moldau/rows";
 
-/** The ways in which a query of the standard dialect departs from PostgreSQL. `semanticsOf` finds those of a stored query. */
+/** The ways in which queries of the standard dialect differ from each other. `semanticsOf` finds those of a stored query. */
 export interface Semantics {
   /** AT TIME ZONE reads the name of a zone, and a local time that occurs twice, as Java does. */
   readonly hasJavaZones: boolean;
@@ -13,6 +13,10 @@ export interface Semantics {
   readonly ignoresOrderAndSets: boolean;
   /** A comparison with a scalar subquery is a join. It has the results of a threshold, but other stores and a higher cost. */
   readonly joinsScalarSubqueries: boolean;
+  /** `||` concatenates the texts of arrays, and a cast to SMALLINT accepts any INTEGER. */
+  readonly hasLenientTypes: boolean;
+  /** A push or persistent query fails instead of skipping a record, or of writing NULL for an expression that has failed. */
+  readonly stopsAtFailures: boolean;
 }
 
 /** What functions need from outside the core. */

@@ -26,6 +26,8 @@ export interface LogEntry {
   readonly hasNewKey?: boolean | undefined;
   /** A step has given up on the record, so rows of the result are missing. */
   readonly isLost?: boolean | undefined;
+  /** The record was not skipped either, because the query has failed at it. */
+  readonly stopsQuery?: boolean | undefined;
   /** The value of a record that cannot be read. It is valid only during the call. */
   readonly recordValue?: Uint8Array | null | undefined;
 }
@@ -47,6 +49,8 @@ export interface QueryContext {
 }
 
 export interface PlanContext extends QueryContext {
+  /** Multiplies the budget of a view that runs as a topology. */
+  readonly budgetScale?: number | undefined;
   /**
    * The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. A column
    * or field that is not in `used` is null if its value is invalid. `log` replaces that of the context for its warnings.

@@ -30,7 +30,7 @@ export class FanOut {
   add(rows: number): void {
     this.count += rows;
     if (this.count > this.rowsMax) {
-      throw new ValueError(`A record produces more than ${this.rowsMax} rows. Its remaining rows were skipped.`);
+      throw new ValueError(`A record produces more than ${this.rowsMax} rows.`);
     }
   }
 }

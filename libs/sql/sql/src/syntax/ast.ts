@@ -20,7 +20,7 @@ export type TypeNode = At<
   | { kind: "MAP"; key: TypeNode; value: TypeNode }
   | { kind: "STRUCT"; fields: readonly { readonly name: Name; readonly type: TypeNode }[] }
   /** A name from CREATE TYPE. */
-  | { kind: "CUSTOM"; name: string; /** The length of CHAR(n) and VARCHAR(n). */ length?: number }
+  | { kind: "CUSTOM"; name: string; /** The n of CHAR(n), VARCHAR(n) and TIMESTAMP(n). */ length?: number }
 >;
 
 export type TimeUnit = "MILLISECONDS" | "SECONDS" | "MINUTES" | "HOURS" | "DAYS";
@@ -130,7 +130,8 @@ export type Window = At<
   )
 >;
 
-export type Relation = At<{ name: RelationName; alias?: Name }>;
+/** `isOnly` is FROM ONLY, which leaves out the tables that inherit from it. */
+export type Relation = At<{ name: RelationName; alias?: Name; isOnly?: true }>;
 
 /** `WITHIN d` has the same duration before and after. */
 export type Within = At<{ before: Duration; after: Duration; grace?: Duration }>;

@@ -263,5 +263,5 @@ export function formatRelationName({ text, path = [text] }: RelationName): strin
 }
 
 export function formatRelation(node: Relation): string {
-  return words(formatRelationName(node.name), node.alias && `AS ${name(node.alias)}`);
+  return words(node.isOnly && "ONLY", formatRelationName(node.name), node.alias && `AS ${name(node.alias)}`);
 }

@@ -9,7 +9,7 @@ export { intervalOf, standardIntervalOf } from "./parse-interval";
 export { isDistance } from "./parse-window";
 export { UNIT_MS } from "./parse-literal";
 export { parseColumns, parseExpression, parseStandardQuery, parseStatement, parseType } from "./parse-statement";
-export { DECIMAL_PRECISION_MAX, isUnknownType, resolveDatabaseType, resolveType } from "./parse-type";
+export { DECIMAL_PRECISION_MAX, isUnknownType, resolveDatabaseType, resolveType, roundedTimeOf } from "./parse-type";
 export { isComplete, type ScriptStatement, splitScript, substituteVariables } from "./script";
 export { abbreviate, type ErrorPosition, NO_SPAN, type Span, SqlError } from "./sql-error";
 export { childrenOf, descendantsOf, isConcatenationOperator, mapChildren, rewrite } from "./traverse";
@@ -18,4 +18,12 @@ export { createsConnector } from "./parse-connector";
 export { VIEW_RELATIONS_MAX } from "./parse-from";
 export { callOf, stringOf } from "./standard-operators";
 export { standardForm } from "./standard-forms";
-export { aliasOf, mapRelations, namesCommon, qualifiedName, relationsOf, withRelations } from "./relations";
+export {
+  aliasOf,
+  mapRelations,
+  indexOfCommon,
+  namesWithHeirs,
+  qualifiedName,
+  relationsOf,
+  withRelations,
+} from "./relations";

@@ -1,5 +1,5 @@
 // Parts of expressions that have keywords of their own: subqueries, orders, windows and TRIM. `parse` reads the expressions within them.
-import type { Call, ComparisonOperator, Expression, Name, SortKey, WindowDefinition } from "./ast";
+import type { Call, Expression, Name, SortKey, WindowDefinition } from "./ast";
 import { type Cursor, isToken } from "./cursor";
 import type { Token } from "./lexer";
 import { notInViews } from "./other-dialects";
@@ -40,24 +40,6 @@ export function parseWindowDefinition(cursor: Cursor, parse: Parse): WindowDefin
     const partitionBy = !base && cursor.accept("PARTITION", "BY") ? cursor.list(() => parse(cursor)) : [];
     return { base, partitionBy, orderBy: acceptOrder(cursor, parse) ?? [], frame: acceptFrame(cursor) };
   });
-}
-
-/** `= ANY (…)` and `<> ALL (…)`, of a subquery or an array. */
-export function parseQuantified(
-  cursor: Cursor,
-  parse: Parse,
-  operand: Expression,
-  operator: ComparisonOperator,
-): Expression {
-  const word = cursor.advance();
-  const [isAll, at] = [word.value === "ALL", cursor.spanOf(word)];
-  if (operator !== (isAll ? "<>" : "="))
-    throw notInViews(`${operator} ${word.value}`, at, "Use EXISTS, or compare with MIN or MAX.");
-  if (seesSubquery(cursor)) return negatedIf(isAll, parseSubquery(cursor, "IN", operand));
-  const array = cursor.parenthesized(() => parse(cursor));
-  if (array.kind === "array" && array.elements.length > 0)
-    return { kind: "in", negated: isAll, operand, list: array.elements, at };
-  return negatedIf(isAll, callOf("EQUALS_ANY", [operand, array], at));
 }
 
 export function seesSubquery(cursor: Cursor): boolean {

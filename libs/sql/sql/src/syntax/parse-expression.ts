@@ -11,7 +11,6 @@ import {
   acceptOrder,
   acceptStandardOperand,
   negatedIf,
-  parseQuantified,
   parseSubquery,
   parseTrim,
   parseWindowDefinition,
@@ -20,6 +19,7 @@ import {
 } from "./parse-expression-parts";
 import { acceptInterval, writtenInterval } from "./parse-interval";
 import { acceptLiteral, parseTimeUnit } from "./parse-literal";
+import { parseEach, parseQuantified, seesQuantifier } from "./parse-quantified";
 import { parseTypeNode } from "./parse-type";
 import { Precedence } from "./precedence";
 import { SqlError } from "./sql-error";
@@ -49,6 +49,7 @@ const TAKES_TIME_UNIT = /^(DATE|TIME|TIMESTAMP)(ADD|SUB)$/;
 
 const KEYWORD_SEPARATORS: ReadonlyMap<string, readonly string[]> = new Map([
   ["EXTRACT", ["FROM"]],
+  ["OVERLAY", ["PLACING", "FROM", "FOR"]],
   ["POSITION", ["IN"]],
   ["SUBSTRING", ["FROM", "FOR"]],
 ]);
@@ -145,8 +146,12 @@ class ExpressionParser {
     if (precedence === Precedence.predicate) return this.predicate(left);
     const { value: operator } = cursor.token;
     const at = cursor.spanOf(cursor.advance());
-    if (precedence !== Precedence.primary && STANDARD_OPERATORS.has(operator))
-      return operatorCall({ text: operator, at }, left, this.expression(precedence));
+    if (precedence !== Precedence.primary && STANDARD_OPERATORS.has(operator)) {
+      const apply = (right: Expression) => operatorCall({ text: operator, at }, left, right);
+      return seesQuantifier(cursor)
+        ? parseEach(cursor, () => this.expression(), apply)
+        : apply(this.expression(precedence));
+    }
     switch (operator) {
       case "AND":
       case "OR": {
@@ -191,8 +196,7 @@ class ExpressionParser {
     const side = () => this.expression(Precedence.predicate);
     if (cursor.token.kind === "symbol") {
       const operator = cursor.advance().value.replace("!=", "<>") as ComparisonOperator;
-      if (cursor.standard && ["ANY", "SOME", "ALL"].some((word) => cursor.sees(word, "(")))
-        return parseQuantified(cursor, () => this.expression(), operand, operator);
+      if (seesQuantifier(cursor)) return parseQuantified(cursor, () => this.expression(), operand, operator);
       return { kind: "comparison", operator, left: operand, right: side(), at };
     }
     if (cursor.acceptPhrase("IS")) {
@@ -228,11 +232,17 @@ class ExpressionParser {
       }
       case "LIKE":
       case "ILIKE": {
+        const like = { kind: "like", negated, ignoresCase: keyword === "ILIKE" || undefined, operand, at } as const;
+        if (seesQuantifier(cursor))
+          return parseEach(
+            cursor,
+            () => this.expression(),
+            (pattern) => ({ ...like, pattern }),
+          );
         const pattern = side();
         const escape = cursor.accept("ESCAPE") ? cursor.string() : undefined;
         if (escape && escape.text.length !== 1) throw new SqlError("ESCAPE takes exactly one character.", escape.at);
-        const ignoresCase = keyword === "ILIKE" || undefined;
-        return { kind: "like", negated, ignoresCase, operand, pattern, escape: escape?.text, at };
+        return { ...like, pattern, escape: escape?.text };
       }
     }
   }

@@ -1,9 +1,9 @@
 // Parses FROM and its joins. `cursor.standard` is set in the standard dialect, which adds subqueries, functions, LATERAL and
 // more kinds of join. `needsDuckDb` and `notInViews` word the errors for unsupported SQL.
 
-import type { FunctionTable, Name, RelationName, TableExpression } from "./ast";
+import type { FunctionTable, Name, RelationName, TableExpression, ViewQuery, ViewSelect } from "./ast";
 import { type Cursor, isToken } from "./cursor";
-import type { Token } from "./lexer";
+import { RESERVED_WORDS, type Token } from "./lexer";
 import { needsDuckDb, notInViews } from "./other-dialects";
 import { parseExpressionAt } from "./parse-expression";
 import { startsQuery } from "./parse-expression-parts";
@@ -86,10 +86,15 @@ function parseRelation(cursor: Cursor): TableExpression {
   const { standard } = cursor;
   const at = cursor.spanOf(cursor.token);
   const isLateral = standard && cursor.acceptPhrase("LATERAL") ? true : undefined;
+  if (standard && !isLateral && seesOnly(cursor)) {
+    cursor.advance();
+    const name = cursor.sees("(") ? cursor.parenthesized(() => parseRelationName(cursor)) : parseRelationName(cursor);
+    return { kind: "name", name, isOnly: true, alias: acceptAlias(cursor), at: cursor.since(at) };
+  }
   if (standard && seesFunction(cursor)) return parseFunctionTable(cursor);
   if (isLateral && !(cursor.sees("(") && enclosesQuery(cursor))) cursor.fail("a subquery or a function");
   if (!standard || !cursor.sees("(")) return parseTableName(cursor);
-  if (!enclosesQuery(cursor)) return cursor.nested(() => cursor.parenthesized(() => parseJoined(cursor)));
+  if (!enclosesQuery(cursor)) return parseEnclosedJoin(cursor);
   const query = cursor.parenthesized(() => standard.subquery());
   return {
     kind: "subquery",
@@ -98,6 +103,28 @@ function parseRelation(cursor: Cursor): TableExpression {
     name: acceptAlias(cursor) ?? { text: "SUBQUERY", at },
     columns: parseColumnNames(cursor),
   };
+}
+
+/** ONLY is not reserved, so it is the name of a table unless another name follows. */
+function seesOnly(cursor: Cursor): boolean {
+  if (!cursor.sees("ONLY")) return false;
+  const next = cursor.peek();
+  if (next.kind !== "word") return next.kind === "quotedName" || isToken(next, "(");
+  return !RESERVED_WORDS.has(next.value) && !CLAUSE_WORDS.includes(next.value);
+}
+
+/** An alias hides the tables of a join, as the subquery `SELECT * FROM join` does. */
+function parseEnclosedJoin(cursor: Cursor): TableExpression {
+  const first = cursor.token;
+  const joined = cursor.nested(() => cursor.parenthesized(() => parseJoined(cursor)));
+  const at = cursor.since(first);
+  const name = acceptAlias(cursor);
+  if (!name) return joined;
+  const clauses = { distinct: false, distinctOn: [], where: undefined, groupBy: [], having: undefined };
+  const select: ViewSelect = { kind: "select", items: [{ kind: "all", at }], from: [joined], ...clauses, at };
+  const ending = { orderBy: [], limit: undefined, offset: undefined };
+  const query: ViewQuery = { kind: "viewQuery", common: [], operator: "UNION ALL", terms: [select], ...ending, at };
+  return { kind: "subquery", query, name, columns: parseColumnNames(cursor) };
 }
 
 function seesFunction(cursor: Cursor): boolean {

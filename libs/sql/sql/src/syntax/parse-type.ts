@@ -62,6 +62,7 @@ function acceptStandardType(cursor: Cursor): TypeNode | undefined {
     cursor.advance();
   }
   if (cursor.acceptPhrase("TIME", "WITHOUT", "TIME", "ZONE")) return { kind: "TIME", at };
+  if (["TIME", "TIMESTAMP", "TIMESTAMPTZ"].some((word) => cursor.sees(word, "("))) return parseRoundedTime(cursor);
   if (cursor.sees("DECIMAL") && !cursor.sees("DECIMAL", "(")) {
     cursor.advance();
     return { kind: "CUSTOM", name: "NUMERIC", at };
@@ -70,6 +71,26 @@ function acceptStandardType(cursor: Cursor): TypeNode | undefined {
   const length = cursor.acceptPhrase("STRING") ? undefined : cursor.integer();
   cursor.expect(")");
   return length === undefined ? { kind: "STRING", at } : { kind: "CUSTOM", name: "VARCHAR", length, at };
+}
+
+/** A time with a number of digits after the second. As in PostgreSQL, more than 6 count as 6. */
+function parseRoundedTime(cursor: Cursor): TypeNode {
+  const first = cursor.advance();
+  const length = cursor.parenthesized(() => cursor.integer());
+  const isTime = first.value === "TIME";
+  const hasZone = first.value === "TIMESTAMPTZ" || (!isTime && cursor.acceptPhrase("WITH", "TIME", "ZONE"));
+  if (!hasZone) cursor.acceptPhrase("WITHOUT", "TIME", "ZONE");
+  const at = cursor.since(first);
+  if (length < 6) return { kind: "CUSTOM", name: hasZone ? "TIMESTAMPTZ" : first.value, length, at };
+  return { kind: isTime ? "TIME(6)" : "TIMESTAMP(6)", ...(hasZone && { hasZone }), at };
+}
+
+/** For a type such as `TIMESTAMP(0)`, the type with all digits, and the number that it keeps. */
+export function roundedTimeOf(node: TypeNode): { exact: TypeNode; digits: number } | undefined {
+  if (node.kind !== "CUSTOM" || node.length === undefined || !node.name.startsWith("TIME")) return undefined;
+  const { name, length: digits, at } = node;
+  if (name === "TIMESTAMPTZ") return { exact: { kind: "CUSTOM", name, at }, digits };
+  return { exact: { kind: name === "TIME" ? "TIME" : "TIMESTAMP", at }, digits };
 }
 
 function parseSharedType(cursor: Cursor): TypeNode {
@@ -153,6 +174,8 @@ export function resolveType(node: TypeNode, customTypes?: ReadonlyMap<string, Da
 /** For the columns of a captured table and the casts of the standard dialect, where these names mean what they do in PostgreSQL. */
 export function resolveDatabaseType(node: TypeNode, customTypes?: ReadonlyMap<string, DataType>): DataType {
   if ("hasZone" in node) return { kind: node.kind, isLocal: false };
+  const rounded = roundedTimeOf(node);
+  if (rounded) return resolveDatabaseType(rounded.exact);
   if (node.kind !== "CUSTOM" || customTypes?.has(node.name)) return resolveType(node, customTypes);
   if (node.name === "TIMESTAMPTZ") return { kind: "TIMESTAMP", isLocal: false };
   if (node.name === "REAL" || node.name === "FLOAT4") return Types.REAL;
@@ -185,7 +208,9 @@ function typeOf(node: TypeNode, customTypes: ReadonlyMap<string, DataType> | und
         nearest(node.name, customTypes?.keys() ?? []) ??
         TYPE_EQUIVALENTS.get(node.name) ??
         nearest(node.name, PRIMITIVES.keys());
-      throw new SqlError(`Unknown type ${abbreviate(node.name)}.`, node.at, suggestion);
+      // Change events have only the base type of a domain, and not its name.
+      const remedy = suggestion ? "" : " Declare a domain with CREATE TYPE name AS base_type.";
+      throw new SqlError(`Unknown type ${abbreviate(node.name)}.${remedy}`, node.at, suggestion);
     }
     default:
       return { kind: node.kind };

@@ -6,9 +6,10 @@ import { mapChildren } from "./traverse";
 /** The names that WITH defines at a place in the query. */
 type Local = readonly string[];
 
-/** Whether a name stands for the query of WITH that is called `common`. A name with a schema never does. */
-export function namesCommon({ text, path }: RelationName, common: string): boolean {
-  return path === undefined && (text === common || text.toUpperCase() === common);
+/** The index of the query of WITH that a name stands for, or -1. A name with a schema never stands for one. */
+export function indexOfCommon({ text, path }: RelationName, names: Local): number {
+  if (path !== undefined) return -1;
+  return names.lastIndexOf(names.includes(text) ? text : text.toUpperCase());
 }
 
 /** The name that a view has in the catalog: ORDERS in the schema `public`, and SALES.ORDERS in the schema `sales`. */
@@ -25,7 +26,7 @@ export function aliasOf({ name, alias }: Relation): Name {
 /** Replaces each name that is not one of WITH. The written name remains as the alias. */
 export function mapRelations(
   root: ViewQuery,
-  ofRelation: (name: RelationName) => RelationName,
+  ofRelation: (name: RelationName, relation: Relation) => RelationName,
   ofCommon = (name: string) => name,
 ): ViewQuery {
   const expression = (node: Expression, local: Local): Expression => {
@@ -39,8 +40,8 @@ export function mapRelations(
       const [left, right] = [table(node.left, local), table(node.right, local)];
       return { ...node, left, right, on: node.on && expression(node.on, local) };
     }
-    const common = local.findLast((each) => namesCommon(node.name, each));
-    const name = common === undefined ? ofRelation(node.name) : { ...node.name, text: ofCommon(common) };
+    const common = local[indexOfCommon(node.name, local)];
+    const name = common === undefined ? ofRelation(node.name, node) : { ...node.name, text: ofCommon(common) };
     const alias = aliasOf(node);
     return { ...node, name, alias: alias.text === aliasOf({ name, at: node.at }).text ? node.alias : alias };
   };
@@ -83,6 +84,16 @@ export function relationsOf(query: ViewQuery): RelationName[] {
     return name;
   });
   return [...found.values()];
+}
+
+/** The names that a query has without ONLY somewhere, and which therefore include inheriting tables. */
+export function namesWithHeirs(query: ViewQuery): Set<string> {
+  const found = new Set<string>();
+  mapRelations(query, (name, { isOnly }) => {
+    if (!isOnly) found.add(name.text);
+    return name;
+  });
+  return found;
 }
 
 /**

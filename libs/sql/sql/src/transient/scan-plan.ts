@@ -4,6 +4,7 @@ import { type Row, ValueError } from "@moldau/rows";
 import { idOf } from "../analysis/inputs";
 import { type UsedColumns, usedColumnsIn } from "../analysis/used-fields";
 import type { Source } from "../catalog";
+import { failIfRequired } from "../expressions";
 import { windowsPerRecord } from "../planner/aggregate-steps";
 import type { QueryContext } from "../planner/context";
 import { FAN_OUT_MAX } from "../planner/fan-out";
@@ -15,7 +16,7 @@ import type { Query } from "../syntax";
 import { type Grouping, planGrouping } from "./grouping";
 import type { Memory } from "./memory";
 
-/** The methods of a plan take source rows (`rowFieldsOf`). A row that cannot be processed is logged, and skipped. */
+/** The methods of a plan take source rows (`rowFieldsOf`). A row that cannot be processed fails the query, or is logged and skipped. */
 export interface ScanPlan extends SelectShape {
   readonly used: UsedColumns;
   /** WHERE, which the other methods do not apply. */
@@ -50,6 +51,7 @@ export function planScan(query: Query, source: Source, context: QueryContext): S
   );
   const report = (error: unknown): null => {
     if (!(error instanceof ValueError)) throw error;
+    failIfRequired(error, "the result", context.environment);
     context.log?.({ stage: "processing", message: error.message, topic: source.topic });
     return null;
   };

@@ -1,10 +1,10 @@
 // A column that a captured row lacks is read as NULL. If the database has dropped or renamed it, the view is wrong. If the database has
-// added it later, only older records lack it.
+// added it later, only older records lack it. The same holds for a column whose type has changed, until the view has followed it.
 import type { Row } from "@moldau/rows";
 import type { Source } from "../catalog";
 import type { QueryContext } from "../planner/context";
 
-/** The names of the columns for which the record of a decoded row has no field. */
+/** The names of the columns for which the record of a decoded row has no field, or one of another type. */
 export const absentColumns = new WeakMap<Row, readonly string[]>();
 
 /** A truncate event has no key, so it is in order with the rows only if the topic has one partition. */

@@ -44,7 +44,6 @@ export function planView(
       `A view cannot read topic ${twice.topic} under two names. Use ${quoteName(twice.name)} for both.`,
       query.at,
     );
-  if (sources.length === 0) throw new SqlError("A view must read a stream, a table or a topic.", query.at);
   if (
     query.orderBy.length > 0 &&
     query.limit === undefined &&
@@ -75,6 +74,7 @@ export function planView(
       name: selected[index]!.name,
       type: isKey ? asKeyType(output.type) : output.type,
       role: isKey ? "key" : "value",
+      spelling: selected[index]!.spelling,
     };
   });
   if (!key?.length) {
@@ -101,7 +101,9 @@ export function planView(
     usesOrderOrSets: usesInheritedOrder(from) || nodesOf(from).some(({ kind }) => kind === "expand"),
     into(sink) {
       const steps = new ViewSteps(context, sink);
-      const materialization = writeResult(steps, changesOf(steps, root, sources[0]!), outputs, sink);
+      // A view without sources runs only in a graph, so its topology only checks the operators.
+      const anySource = sources[0] ?? { ...sink, topic: `${sink.topic}-no-source` };
+      const materialization = writeResult(steps, changesOf(steps, root, anySource), outputs, sink);
       return { topology: steps.builder.build(), materialization, logical: lineOf(from) };
     },
   };

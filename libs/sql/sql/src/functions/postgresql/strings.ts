@@ -27,6 +27,11 @@ function substr(text: string, position: number, length = Infinity): string {
   return slice(text, Math.max(0, position - 1), Math.max(0, position - 1 + length));
 }
 
+function overlay(text: string, replacement: string, start: number, length = charactersOf(replacement).length): string {
+  if (start < 1) throw new ValueError("the position must be at least 1");
+  return joinBounded([slice(text, 0, start - 1), replacement, substr(text, start + length)], "");
+}
+
 function position(text: string, search: string): number {
   const index = text.indexOf(search);
   return index < 0 ? 0 : charactersOf(text.slice(0, index)).length + 1;
@@ -84,6 +89,11 @@ export const stringFunctions = [
     strict("search STRING, text STRING", "INT", (search: string, text: string) => position(text, search)),
   ),
   scalar(
+    "OVERLAY",
+    "Replaces a part, by default as long as its replacement. It is written `OVERLAY(text PLACING replacement FROM position [FOR length])`.",
+    strict("text STRING, replacement STRING, position INT, [length INT]", "STRING", overlay),
+  ),
+  scalar(
     "SPLIT_PART",
     "The nth part between delimiters, counted from 1, or from the end if n is negative.",
     strict("text STRING, delimiter STRING, n INT", "STRING", splitPart),
@@ -110,6 +120,8 @@ export const stringFunctions = [
       return bytes;
     }),
     bound("first ANY, second ANY", "STRING", ({ types, environment }) => {
+      if (environment.isStrict && !environment.hasLenientTypes && types.some(({ kind }) => kind === "ARRAY"))
+        throw new ValueError("|| does not accept arrays here; use ARRAY_CONCAT, or cast them to TEXT");
       const [first, second] = types.map((type) =>
         environment.isStrict ? standardConverterOf(type, Types.STRING, environment) : converterOf(type, Types.STRING),
       );

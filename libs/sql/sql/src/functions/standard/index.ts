@@ -10,6 +10,7 @@ import { ageFunctions } from "./age";
 import { arrayOperators } from "./arrays";
 import { jsonFunctions } from "./json";
 import { jsonBuilders } from "./json-builders";
+import { likeAnyFunctions } from "./like-any";
 import { numberToChar, textPatternFunctions } from "./text-patterns";
 import { patternFunctions } from "./time-patterns";
 import { timeZoneVariants } from "./zones";
@@ -65,6 +66,7 @@ const OF_VIEWS: VariantsByName = {
   ...ageFunctions,
   ...arrayOperators,
   ...jsonBuilders,
+  ...likeAnyFunctions,
   ...textPatternFunctions,
   TO_CHAR: numberToChar,
 };

@@ -32,7 +32,7 @@ function objectOf(parts: readonly string[]): string {
   return `{${joinBounded(members, ", ")}}`;
 }
 
-function keyOf(json: string): string {
+export function keyOf(json: string): string {
   const kind = jsonKindOf(json);
   if (kind === "string") return json;
   if (kind === "number" || kind === "boolean") return `"${json}"`;

@@ -3,7 +3,7 @@ import { type DataType, type Int64, int64, type Row, Types, type Value } from "@
 import { compileAggregate } from "../../expressions";
 import { atCompileTime } from "../../expressions/operand";
 import type { FunctionRegistry } from "../../functions";
-import { JSON_TYPE } from "../../functions/standard/json-builders";
+import { JSON_TYPE, keyOf } from "../../functions/standard/json-builders";
 import type { Compiler } from "../../planner/layout";
 import { type Call, type Expression, SqlError } from "../../syntax";
 import { isNumeric, typeName } from "../../values/common-type";
@@ -41,6 +41,8 @@ const OF_ARGUMENTS: Readonly<Record<string, Define>> = {
   },
   JSON_AGG: ([type, other]) => (type && !other ? jsonArrayOf(type, (text) => text) : undefined),
   JSONB_AGG: ([type, other]) => (type && !other ? jsonArrayOf(type, jsonbText) : undefined),
+  JSON_OBJECT_AGG: (types) => jsonObjectOf(types, (text) => text),
+  JSONB_OBJECT_AGG: (types) => jsonObjectOf(types, jsonbText),
   /** This function serves a subquery whose value has no order. */
   ANY_VALUE: ([type]) => type && { type, result: (entries) => entries[0]?.[0] ?? null },
 };
@@ -58,6 +60,16 @@ function jsonArrayOf(element: DataType, finish: (text: string) => string): Colle
   return {
     type: JSON_TYPE,
     result: (entries) => (entries.length > 0 ? finish(`[${joinBounded(entries.map(textOf), ", ")}]`) : null),
+  };
+}
+
+function jsonObjectOf(types: readonly DataType[], finish: (text: string) => string): Collector | undefined {
+  if (types.length !== 2) return undefined;
+  const [printKey, printValue] = types.map(jsonPrinterOf);
+  const textOf = ([key, value]: Row) => `${keyOf(printKey!(key!))} : ${printValue!(value!)}`;
+  return {
+    type: JSON_TYPE,
+    result: (entries) => (entries.length > 0 ? finish(`{ ${joinBounded(entries.map(textOf), ", ")} }`) : null),
   };
 }
 
@@ -111,7 +123,7 @@ function mostFrequent(entries: readonly Row[], isSame: (a: Row, b: Row) => boole
 
 /** Whether the call is one of the functions in this file, which cannot be computed from a running state. */
 export function needsAllRows({ name, isWithinGroup }: Call, functions: FunctionRegistry): boolean {
-  // A user-defined JSON_AGG or JSONB_AGG takes precedence, because it may be older than the built-in one.
+  // A user-defined aggregate of JSON takes precedence, because it may be older than the built-in one.
   if (name.text.startsWith("JSON") && functions.find(name.text)) return false;
   return Object.hasOwn(isWithinGroup ? WITHIN_GROUP : OF_ARGUMENTS, name.text);
 }

@@ -2,7 +2,7 @@
 import type { Row } from "@moldau/rows";
 import type { PlanContext } from "../../planner/context";
 import { identityOf } from "../../values/compare";
-import type { Account, OperatorContext } from "../operators/account";
+import { type Account, type OperatorContext, ViewOverBudget } from "../operators/account";
 import type { ViewFault } from "./contract";
 import type { Work } from "./graph-state";
 
@@ -11,9 +11,6 @@ const ROWS = { base: 20_000_000, perInputRow: 100 };
 /** The view's own state on the heap. */
 const BYTES = { base: 256 << 20, perInputByte: 20 };
 const CHECKED_EVERY_ROWS = 16_384;
-
-/** A view has exceeded its budget, and would again if it were restarted. The message is a clause. */
-export class ViewOverBudget extends Error {}
 
 export interface Usage {
   /** The rows of the view's tables, and their changes in this step. */

@@ -26,6 +26,7 @@ import type { Layout } from "../../planner/layout";
 import type { Keying, Operator } from "../operators/operator";
 import type { Change } from "../state/state";
 import { TextState } from "../state/text-state";
+import { BatchBudget } from "./batch-budget";
 
 export type ChangeStream = KStream<unknown, readonly Change[]>;
 
@@ -99,12 +100,11 @@ export class ViewSteps {
   readonly partitions: number;
   /** Whether all steps run in the task that reads the sources. */
   readonly isSingleTask: boolean;
+  readonly context: PlanContext & { readonly account: BatchBudget };
   private count = 0;
 
-  constructor(
-    readonly context: PlanContext,
-    { partitions, view }: Source,
-  ) {
+  constructor(context: PlanContext, { partitions, view }: Source) {
+    this.context = { ...context, account: new BatchBudget(context.budgetScale) };
     this.partitions = partitions;
     this.isSingleTask = view?.followsCommits ?? false;
   }
@@ -232,10 +232,13 @@ export class ViewSteps {
             groupOf(key, printKey(key)).inputs[side]!.push(change);
           }
         }
+        const changeCount = pending.reduce((sum, { size }) => sum + size, 0);
         task.cache.bytes -= bytes;
         [pending, bytes, isEmptyKeyDue] = [inputs.map(() => new Map<string, NetChange>()), 0, false];
         [task.timestampMs, task.headers] = [latestMs, latestHeaders];
-        for (const group of groups.values()) process(group);
+        this.context.account.during(changeCount, () => {
+          for (const group of groups.values()) process(group);
+        });
         forwardResults();
         return true;
       };

@@ -13,7 +13,7 @@ import {
   type JoinedTables,
   type Name,
   type NamedQuery,
-  namesCommon,
+  indexOfCommon,
   notInViews,
   quoteName,
   type RelationName,
@@ -156,7 +156,10 @@ export class Binder {
   }
 
   private relation(name: RelationName, alias: Name, { common }: Surroundings): Ordered {
-    const index = common.findLastIndex((each) => namesCommon(name, each.name.text));
+    const index = indexOfCommon(
+      name,
+      common.map((each) => each.name.text),
+    );
     const named = common[index];
     const source = withName(name.text, this.sources, (each) => each.name)[0]!;
     if (named) return this.subquery({ ...named, name: alias }, { common: common.slice(0, index), outer: named.outer });
@@ -165,6 +168,7 @@ export class Binder {
     const scope = rowFieldsOf(source).map(({ name: text, type }, position) => ({
       relation: alias.text,
       name: text,
+      spelling: source.columns[position]?.spelling,
       column: this.columns.declare(alias.text, text, type, name.at),
       isHidden: isSystemColumn(text) || source.columns[position]?.isHidden,
     }));
@@ -252,7 +256,7 @@ export class Binder {
     equalities.forEach(columns.typeOf);
     const conditions = [...conditionsOf(on, product.scope, resolver, columns), ...equalities];
     const scopeWith = (merged: readonly Named["column"][]): Named[] => [
-      ...pairs.map(([{ name }], index) => ({ name, column: merged[index]! })),
+      ...pairs.map(([{ name, spelling }], index) => ({ name, spelling, column: merged[index]! })),
       ...product.scope.map((each) => (pairs.flat().includes(each) ? { ...each, isMerged: true } : each)),
     ];
     const scope = scopeWith(pairs.map((pair) => pair[Number(kind === "RIGHT")]!.column));

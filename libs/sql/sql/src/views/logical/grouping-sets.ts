@@ -50,8 +50,14 @@ export function aggregationBySets(
   });
   return {
     node: inputs.length > 1 ? { kind: "union", inputs } : inputs[0]!,
-    lift: (expression) =>
-      whole.lift(rewrite(expression, (node) => (isGroupingCall(node) ? masks.get(idOf(node))?.reference : undefined))),
+    lift(expression) {
+      // A constant needs no column in an ordinary aggregation, but here it is NULL in the sets that lack it.
+      if (expression.kind === "literal" && groupBy.some((key) => idOf(key) === idOf(expression)))
+        return whole.keyFor(expression);
+      return whole.lift(
+        rewrite(expression, (node) => (isGroupingCall(node) ? masks.get(idOf(node))?.reference : undefined)),
+      );
+    },
   };
 }
 

@@ -6,6 +6,8 @@ import type { ViewColumn, ViewNode } from "./nodes";
 export interface Named {
   readonly relation?: string | undefined;
   readonly name: string;
+  /** As in a source's `Column`. It follows the column through `*`. */
+  readonly spelling?: string | undefined;
   readonly column: ViewColumn;
   /** Whether `*` omits the column. */
   readonly isHidden?: boolean | undefined;
@@ -29,8 +31,7 @@ export function withName<T>(name: string, items: readonly T[], nameOf: (item: T)
 }
 
 export function ofRelation(source: string, scope: readonly Named[]): Named[] {
-  const exact = scope.filter(({ relation }) => relation === source || relation === source.toUpperCase());
-  return exact.length > 0 ? exact : withName(source, scope, ({ relation }) => relation);
+  return withName(source, scope, ({ relation }) => relation);
 }
 
 /** @throws SqlError if there are several */
@@ -59,5 +60,9 @@ export function defaultNameOf(expression: Expression, index: number): string {
 export function aliased(scope: readonly Named[], relation: Name, columns: readonly Name[]): Named[] {
   const excess = columns[scope.length];
   if (excess) throw new SqlError(`${quoteName(relation.text)} has only ${scope.length} columns.`, excess.at);
-  return scope.map((each, index) => ({ ...each, relation: relation.text, name: columns[index]?.text ?? each.name }));
+  return scope.map((each, index) => ({
+    ...each,
+    relation: relation.text,
+    ...(columns[index] && { name: columns[index].text, spelling: undefined }),
+  }));
 }

@@ -4,13 +4,14 @@ import type { Source } from "../../catalog";
 import type { QueryContext } from "../../planner/context";
 import type { SortKey, ViewQuery } from "../../syntax";
 import { Binder } from "./bind";
-import type { ViewColumn, ViewNode } from "./nodes";
+import type { Named } from "./names";
+import type { ViewNode } from "./nodes";
 import { pruned } from "./prune";
 
 export interface RelationalPlan extends Pick<ViewQuery, "limit" | "offset"> {
   readonly node: ViewNode;
   /** The columns, in the order of SELECT. The node can have more. */
-  readonly columns: readonly { readonly name: string; readonly column: ViewColumn }[];
+  readonly columns: readonly Pick<Named, "name" | "spelling" | "column">[];
   readonly orderBy: readonly SortKey[];
 }
 

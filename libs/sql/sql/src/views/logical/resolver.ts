@@ -2,6 +2,7 @@
 // adds the nodes that compute them, before or after the aggregation, wherever a clause needs them.
 import { columnsIn, idOf } from "../../analysis/inputs";
 import { unknownColumn } from "../../expressions";
+import { standardFunction } from "../../functions/standard";
 import {
   callOf,
   type ColumnReference,
@@ -37,8 +38,7 @@ export type PlanSubquery = (
 /** Functions that a view cannot use. A view retracts a row by computing it again, which must give the same values. */
 const VOLATILE = /^(?:RANDOM|UUID|UNIX_DATE|UNIX_TIMESTAMP)$/;
 /** Aggregates of PostgreSQL that are not supported. If they were taken for scalar functions, the error would blame GROUP BY. */
-const MISSING_AGGREGATE =
-  /^(?:JSONB?_OBJECT_AGG|XMLAGG|RANGE_AGG|BIT_(?:AND|OR|XOR)|EVERY|COVAR_(?:POP|SAMP)|REGR_\w+)$/;
+const MISSING_AGGREGATE = /^(?:XMLAGG|RANGE_AGG|BIT_(?:AND|OR|XOR)|EVERY|COVAR_(?:POP|SAMP)|REGR_\w+)$/;
 /** A subquery can repeat the plan of its outer query. */
 const NODES_MAX = 2000;
 
@@ -62,6 +62,10 @@ function wholeRowOf(node: Expression | undefined, scope: readonly Named[]): Expr
   const time = all.find(({ name, isHidden }) => isHidden && name === "ROWTIME");
   if (!time) throw notInViews("the whole row of a subquery in an outer join", at, "Use JSON_BUILD_OBJECT.");
   return { kind: "case", branches: [{ when: isNull(time.column.reference, true), result: row }], at };
+}
+
+function isOnlyType(name: string, { context: { types, functions } }: Columns): boolean {
+  return types?.has(name) === true && !functions.find(name) && !standardFunction(name);
 }
 
 export const asWritten: Lift = (expression) => expression;
@@ -124,6 +128,17 @@ export class Resolver {
       if (row) return mapChildren(node, (child) => (child.at === row.at ? row : visit(child, false)));
       if (node.kind === "window" && node.base)
         throw new SqlError(`Window ${node.base.text} is not defined.`, node.base.at);
+      // PostgreSQL also casts with `type(value)`.
+      if (node.kind === "call" && node.args.length === 1 && isOnlyType(node.name.text, columns))
+        return visit(
+          {
+            kind: "cast",
+            operand: node.args[0]!,
+            type: { kind: "CUSTOM", name: node.name.text, at: node.at },
+            at: node.at,
+          },
+          false,
+        );
       if (node.kind === "cast") {
         const typed = withEnumType(node, () => scope.map(({ column }) => column.type), columns);
         if (typed !== node) return typed;

@@ -49,8 +49,7 @@ export interface Selected extends Bound {
   readonly fallback?: Expression | undefined;
 }
 
-export interface Item {
-  readonly name: string;
+export interface Item extends Pick<Named, "name" | "spelling"> {
   readonly expression: Expression;
 }
 
@@ -254,7 +253,7 @@ export function planSelect(select: ViewSelect, product: Product, context: Select
     node = firstRows(node, [...references, ...partitionOf(distinctOn.map(referenceOf), columns)], sortKeys, select.at);
   return {
     node,
-    scope: items.map(({ name }, index) => ({ name, column: computed[index]! })),
+    scope: items.map(({ name, spelling }, index) => ({ name, spelling, column: computed[index]! })),
     sortKeys,
     correlation: withInnerKeys(stage.correlation, (_, index) => references[index]!),
     fallback: stage.fallback,
@@ -338,7 +337,7 @@ function itemsOf(select: ViewSelect, scope: readonly Named[], { resolver }: Sele
         scope.flatMap(({ relation }) => relation ?? []),
       );
     if (chosen.length === 0) throw new SqlError("SELECT * needs a table in FROM.", at);
-    return chosen.map(({ name, column }) => ({ name, expression: { ...column.reference, at } }));
+    return chosen.map(({ name, spelling, column }) => ({ name, spelling, expression: { ...column.reference, at } }));
   });
 }
 

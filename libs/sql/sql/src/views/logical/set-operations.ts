@@ -38,7 +38,7 @@ function commonScope(operator: SetOperator, terms: readonly Bound[], at: Span, c
   const first = terms[0]!;
   if (terms.some(({ scope }) => scope.length !== first.scope.length))
     throw new SqlError(`Each query of ${operator} must have the same number of columns.`, at);
-  return first.scope.map(({ name }, index): Named => {
+  return first.scope.map(({ name, spelling }, index): Named => {
     const typed = terms.map((term) => term.scope[index]!.column).filter((column) => !columns.untyped.has(column));
     const hasCitext = typed.some(({ type }) => meaningOf(type) === "citext");
     const types = typed.filter((column) => !hasCitext || !columns.literals.has(column)).map(({ type }) => type);
@@ -49,7 +49,7 @@ function commonScope(operator: SetOperator, terms: readonly Bound[], at: Span, c
         at,
       );
     const common = withMeaning(typeOfAlternatives(type, types), commonMeaning(types, at));
-    return { name, column: columns.declare(undefined, name, common, at) };
+    return { name, spelling, column: columns.declare(undefined, name, common, at) };
   });
 }
 

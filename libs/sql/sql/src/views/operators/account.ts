@@ -13,9 +13,12 @@ export interface Account {
 }
 
 export interface OperatorContext extends QueryContext {
-  /** Absent in a topology, whose state outlives what it could count. */
+  /** Absent in a query that runs once. */
   readonly account?: Account | undefined;
 }
+
+/** A view has exceeded its budget, and would again if it were restarted. The message is a clause. */
+export class ViewOverBudget extends Error {}
 
 const NO_ACCOUNT: Account = { weight: 0, spend() {}, forKey: (_owner, _key, compute) => compute() };
 
