@@ -20,6 +20,7 @@ import { DAY_MS, int64, type Zone, zoneOf } from "@moldau/rows";
 import type { Cell, Column, Database } from "../database/database";
 import { formatDate, formatTimestamp, type Instant } from "../database/times";
 import type { SourceSettings } from "./config";
+import { FailoverGuard } from "./failover-guard";
 import { type FieldReader, readerOf, readInstant } from "./fields";
 import { type Obstacle, watchTransactions } from "./open-transactions";
 import { columnsOf, type Cursor, cursorOf, type Origin } from "./origins";
@@ -49,6 +50,8 @@ export class Poller {
   /** The offset as the Java connector stores it: `incrementing`, `timestamp` in milliseconds, and `timestamp_nanos` of that second. */
   private offset: Position;
   private readonly ranges: ReadRanges;
+  /** Timestamps continue after a failover, so only a cursor of ids needs it. */
+  private readonly guard: FailoverGuard | undefined;
   private layout: Layout | undefined;
   private horizon: Horizon | undefined;
   private hasWarnedOfTruncation = false;
@@ -61,6 +64,8 @@ export class Poller {
     const { "db.timezone": zone, "timestamp.initial": initial } = context.config;
     this.zone = zoneOf(zone);
     this.ranges = new ReadRanges(context.config["poll.interval.ms"]);
+    this.guard =
+      context.config.mode === "incrementing" ? new FailoverGuard(database, origin, context.state) : undefined;
     this.sourcePartition = origin.partitions[0]!;
     const stored = origin.partitions.map((partition) => context.offset(partition)).find(Boolean);
     this.offset = stored ?? (initial === undefined ? {} : { timestamp: initial === -1 ? Date.now() : initial });
@@ -70,6 +75,9 @@ export class Poller {
     const { config } = this.context;
     const layout = await this.currentLayout();
     const from = this.offset;
+    const lastId = from.incrementing === undefined ? undefined : BigInt(from.incrementing!);
+    if (await this.guard?.check(this.expressionsOf(layout).id!, lastId))
+      yield [{ sourcePartition: this.sourcePartition, sourceOffset: from }];
     const condition = config.mode === "bulk" ? "TRUE" : await this.settledRange(layout);
     const rows = condition === undefined ? 0 : yield* this.read(condition, layout, { advances: true });
     if (rows === undefined) return yield* this.poll();
@@ -164,6 +172,7 @@ export class Poller {
           this.context.reject({ topic: this.origin.topic, value }, error as Error);
         }
       }
+      if (advances && rows.length > 0) this.guard?.noteRow(BigInt(this.offset.incrementing!), rows.at(-1)!);
       if (batch.length > 0) yield batch;
     }
     if (isOutdated) return undefined;
