@@ -66,6 +66,15 @@ test("a mask that does not match is rejected, and fails its task even if errors 
   await expectOutput({ ...sink, ...optional }, () => readFileSync(sink.file, "utf8"), '{"n":0}\n');
 });
 
+test("a mask whose predicate matches no topic is rejected", async () => {
+  const only = { predicates: "p", "predicates.p.type": "TopicNameMatches", "transforms.mask.predicate": "p" };
+  const sink = fileSink("shop.users", { ...PLAIN, ...MASK, ...only });
+  expect(await errorsOf({ ...sink, "predicates.p.pattern": "users" })).toEqual([
+    expect.stringMatching(/would hide nothing.* such as shop\.users/),
+  ]);
+  expect(await errorsOf({ ...sink, "predicates.p.pattern": "shop.users" })).toEqual([]);
+});
+
 test("a sink's own rule is checked with the latest records", async () => {
   await fixture.send("ruled", [1, ...Array<string>(9).fill('{"card":1}')]);
   const sink = fileSink("ruled", { ...PLAIN, "connector.class": "Lines" });

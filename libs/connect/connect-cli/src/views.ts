@@ -139,7 +139,7 @@ export function errorText({ message, timestamp, record }: RecordError): string {
 /** Undefined unless the copy has a column that its source has dropped. */
 export function droppedColumnsText({ extraColumns }: Pick<Verification, "extraColumns">): string | undefined {
   if (!extraColumns?.dropped.length) return undefined;
-  return `The copy still has columns that the source has dropped: ${extraColumns.dropped.join(", ")}. The worker drops them, or logs why it cannot. To keep them, set the sink's exact.schema.enabled to false.`;
+  return `The copy still has columns that the source has dropped: ${extraColumns.dropped.join(", ")}. The worker drops them, or opens an incident with the cause. To keep them, set the sink's exact.schema.enabled to false.`;
 }
 
 export function isEqual(verification: Verification): boolean {

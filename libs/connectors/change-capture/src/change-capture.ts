@@ -176,7 +176,7 @@ export class ChangeCapture {
     describe: () => Promise<readonly TableColumns[]>,
     otherNamespaces: readonly string[],
   ): Promise<string[]> {
-    const keys = protectingKeys(this.config, this.options.properties);
+    const keys = protectingKeys(this.config);
     if (keys.length === 0 && !this.hiddenColumns.needsCheck) return [];
     const all = await describe();
     if (this.hiddenColumns.needsCheck) this.hiddenColumns.check(all);

@@ -6,6 +6,7 @@ const USERS = table("users", "id", "card");
 const RULES: [string, (pattern: string) => [string[], Properties]][] = [
   ["an exclusion", (pattern) => [[pattern], {}]],
   ["a mask", (pattern) => [[], { "column.mask.with.4.chars": pattern }]],
+  ["a truncation", (pattern) => [[], { "column.truncate.to.0.chars": pattern }]],
   ["a hash", (pattern) => [[], { "column.mask.hash.v2.SHA-256.with.salt.pepper": pattern }]],
 ];
 
@@ -23,6 +24,8 @@ describe.each(RULES)("%s", (_, rule) => {
   it.each([
     ["column", table("users", "id", "pan"), "(s.users.card|s.users.pan)"],
     ["table", table("clients", "id", "card"), "(s.users.card|s.clients.card)"],
+    ["table, with a new column", table("next", "id", "x", "card"), "(s.users.card|s.next.card)"],
+    ["column, in an online migration", table("_users_new", "id", "pan"), "(s.users.card|s._users_new.pan)"],
   ])("fails after a rename of the %s, until the pattern that it proposes is set", (_subject, renamed, proposed) => {
     const { columns, state } = start("s.users.card");
     expect(() => columns.review(renamed)).toThrow(proposed);

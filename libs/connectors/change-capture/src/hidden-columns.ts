@@ -1,4 +1,4 @@
-// Makes the masks, hashes and exclusions of columns match or fail. They select columns by name, so a misspelled pattern, or a
+// Makes the masks, hashes, truncations and exclusions of columns match or fail. They select columns by name, so a misspelled pattern, or a
 // renamed column or table, would otherwise publish the values.
 //
 // The patterns are checked against the catalog once. From then on, each version of a table is compared with the previous one, so
@@ -15,7 +15,7 @@ export interface TableColumns extends TableId {
 
 /** The state key of the digest of the rules that have been checked. */
 const CHECKED = "hiding-rules";
-/** The state key of the last version of each table with a hidden column, or with the same columns as such a table. */
+/** The state key of the last version of each table with a hidden column, or that resembles such a table. */
 const VERSIONS = "hidden-columns";
 
 interface Version {
@@ -23,7 +23,18 @@ interface Version {
   readonly shown: readonly string[];
 }
 
-const columnsOf = ({ hidden, shown }: Version): string => [...hidden, ...shown].sort().join("\0");
+/**
+ * Whether a table may be another one under a new name, or the copy that an online migration fills, such as `_users_new` of
+ * pt-online-schema-change. A migration also adds, drops or renames a few columns.
+ */
+function resembles([name, table]: readonly [string, Version], [otherName, other]: readonly [string, Version]): boolean {
+  if (other.hidden.length === 0) return false;
+  if (name.includes(`._${otherName.slice(otherName.indexOf(".") + 1)}_`)) return true;
+  const [own, others] = [table, other].map(({ hidden, shown }) => [...hidden, ...shown]) as [string[], string[]];
+  const shared = own.filter((column) => others.includes(column)).length;
+  const hasHiddenName = other.hidden.some((column) => own.includes(column));
+  return hasHiddenName && 3 * shared >= 2 * (own.length + others.length - shared);
+}
 
 export class HiddenColumns {
   private readonly rules: readonly { key: string; patterns: string[]; matches: NameFilter }[];
@@ -35,7 +46,7 @@ export class HiddenColumns {
     properties: Properties,
     private readonly state: SourceState | undefined,
   ) {
-    const masks = Object.keys(properties).filter((key) => key.startsWith("column.mask."));
+    const masks = Object.keys(properties).filter((key) => /^column\.(mask|truncate)\./.test(key));
     const lists = [["column.exclude.list", excluded], ...masks.sort().map((key) => [key, [properties[key]!]])];
     this.rules = (lists as [string, string[] | undefined][])
       .map(([key, list]) => ({ key, patterns: patternsOf(list), matches: anyOf(key, list) }))
@@ -43,6 +54,10 @@ export class HiddenColumns {
     const allPatterns = this.rules.map(({ patterns }) => patterns);
     this.digest = createHash("sha256").update(JSON.stringify(allPatterns)).digest("base64");
     if (this.isChecked) this.versions = new Map(JSON.parse(state!.get(VERSIONS)!) as [string, Version][]);
+  }
+
+  get hasRules(): boolean {
+    return this.rules.length > 0;
   }
 
   get needsCheck(): boolean {
@@ -68,8 +83,10 @@ export class HiddenColumns {
       if (problem) throw new ConfigError(`${problem} Correct or remove it.`, { key });
     }
     const all = tables.map((table) => [qualifiedName(table), this.versionOf(table)] as const);
-    const protectedColumns = new Set(all.flatMap(([, each]) => (each.hidden.length > 0 ? columnsOf(each) : [])));
-    this.versions = new Map(all.filter(([, each]) => protectedColumns.has(columnsOf(each))));
+    const hiding = all.filter(([, each]) => each.hidden.length > 0);
+    this.versions = new Map(
+      all.filter((each) => each[1].hidden.length > 0 || hiding.some((other) => resembles(each, other))),
+    );
     this.store();
     this.state?.set(CHECKED, this.digest);
   }
@@ -82,10 +99,11 @@ export class HiddenColumns {
     if (this.rules.length === 0) return;
     const name = qualifiedName(table);
     const [before, now] = [this.versions.get(name), this.versionOf(table)];
-    const sameColumns = () => [...this.versions].filter(([, each]) => columnsOf(each) === columnsOf(now));
-    for (const [formerName, former] of before ? [[name, before] as const] : sameColumns()) {
+    const similar = () => [...this.versions].filter((other) => resembles([name, now], other));
+    for (const [formerName, former] of before ? [[name, before] as const] : similar()) {
       const lost = former.hidden.find((column) => !now.hidden.includes(column));
-      const exposed = now.shown.find((column) => !former.shown.includes(column));
+      const exposed =
+        now.shown.find((column) => column === lost) ?? now.shown.find((column) => !former.shown.includes(column));
       if (lost === undefined || exposed === undefined) continue;
       const [from, to] = [`${formerName}.${lost}`, `${name}.${exposed}`];
       throw new ConfigError(

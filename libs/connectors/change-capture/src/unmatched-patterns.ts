@@ -1,5 +1,4 @@
 // A pattern that is meant to keep data out of Kafka fails silently if it is misspelled.
-import type { Properties } from "@moldau/connect";
 import { anyOf, patternsOf } from "./filters";
 
 export interface KnownNames {
@@ -11,14 +10,12 @@ export interface KnownNames {
 
 type Settings = Readonly<Record<string, unknown>>;
 
-/** The keys that exclude tables or shorten values, with their patterns. `HiddenColumns` checks those that hide a column. */
-export function protectingKeys(config: Settings, properties: Properties): [key: string, patterns: string[]][] {
+/** The keys that exclude tables, with their patterns. `HiddenColumns` checks those that hide a column. */
+export function protectingKeys(config: Settings): [key: string, patterns: string[]][] {
   const lists = ["schema", "database", "table"].map((subject) => `${subject}.exclude.list`);
-  const truncations = Object.keys(properties).filter((key) => key.startsWith("column.truncate."));
-  return [
-    ...lists.map((key): [string, string[]] => [key, patternsOf(config[key] as string[] | undefined)]),
-    ...truncations.map((key): [string, string[]] => [key, patternsOf([properties[key]!])]),
-  ].filter(([, patterns]) => patterns.length > 0);
+  return lists
+    .map((key): [string, string[]] => [key, patternsOf(config[key] as string[] | undefined)])
+    .filter(([, patterns]) => patterns.length > 0);
 }
 
 export function withoutSalt(key: string): string {

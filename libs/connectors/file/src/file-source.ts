@@ -112,7 +112,7 @@ function itemOf({ line, offset: sourceOffset }: Step, sourcePartition: Position,
   if (line?.sent === "part") reportIncident(context.log, incident("split-line", { file, position: line.end }));
   if (line?.text !== undefined) return { topic, value: line.text, valueSchema, sourcePartition, sourceOffset };
   if (line) {
-    const problem = `is not valid text, or has more than ${LINE_BYTES_MAX} bytes. Save the file as UTF-8`;
+    const problem = `is not valid text, or has more than ${LINE_BYTES_MAX} bytes. Save the file as UTF-8 without a byte order mark, so that its earlier lines stay the same`;
     const error = new DataError(`The line of ${file} that ends at byte ${line.end} ${problem}.`);
     context.reject({ topic, value: line.bytes }, error);
   }

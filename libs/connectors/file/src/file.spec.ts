@@ -88,6 +88,13 @@ it.each([
   await second.close();
 });
 
+it("rejects UTF-16 without a byte order mark", async () => {
+  writeFileSync(file, Buffer.from("ab\r\ncd\r\n", "utf16le"));
+  const source = await testSource(fileSource, { config });
+  await expect(source.take(1)).rejects.toThrow("not valid text");
+  await source.close();
+});
+
 it("rejects a line that is not text, and goes on", async () => {
   writeFileSync(file, Buffer.from("a\n\xff\nb\n", "latin1"));
   const source = await testSource(fileSource, { config, tolerateErrors: true });

@@ -37,7 +37,7 @@ export class LineReader {
   private isTooLong = false;
   private encoding:
     | {
-        readonly decode: (bytes: Buffer) => string;
+        readonly decode: (bytes: Buffer) => string | undefined;
         readonly lf: Buffer;
         readonly cr: Buffer;
         readonly markBytes: number;
@@ -184,7 +184,7 @@ export class LineReader {
     if (this.isTooLong) return undefined;
     try {
       const text = this.encoding!.decode(bytes);
-      return text.endsWith("\r") ? text.slice(0, -1) : text;
+      return text?.endsWith("\r") ? text.slice(0, -1) : text;
     } catch {
       return undefined;
     }
@@ -197,8 +197,11 @@ export class LineReader {
     if (marked && bytesRead < marked.mark.length) return undefined;
     const { name, lf, cr } = marked ?? ENCODINGS[0]!;
     const decoder = new TextDecoder(name, { fatal: true, ignoreBOM: true });
+    // UTF-16 without a mark is valid UTF-8, in which every other byte is zero.
+    const isUnmarked =
+      !marked && bytesRead === 3 && (buffer[1] === 0 ? buffer[0]! > 0 : buffer[0] === 0 && buffer[2] === 0);
     return {
-      decode: (bytes) => decoder.decode(bytes),
+      decode: (bytes) => (isUnmarked ? undefined : decoder.decode(bytes)),
       lf: Buffer.from(lf),
       cr: Buffer.from(cr),
       markBytes: marked?.mark.length ?? 0,

@@ -111,7 +111,7 @@ export const mysqlConfig = {
     type: "boolean",
     default: false,
     documentation:
-      "Whether `source.query` holds the statement that caused a change, including values of masked or excluded columns. " +
+      "Whether `source.query` holds the statement that caused a change. It cannot be combined with masked or excluded columns. " +
       "MySQL needs `binlog_rows_query_log_events=ON`.",
   },
   "database.ssl.mode": {

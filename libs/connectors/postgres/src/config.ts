@@ -84,7 +84,7 @@ export const postgresConfig = {
     values: ["all_tables", "filtered", "no_tables", "disabled"],
     documentation:
       "How a missing publication is created. `filtered` publishes the captured tables, and keeps the list up to date. " +
-      "The default is like `filtered`, but changes no publication that you have created, and leaves out a table whose updates would then fail, unless `table.include.list` is set.",
+      "The default is like `filtered`, but changes no publication that you have created, and leaves out a table whose updates would then fail.",
   },
   "publish.via.partition.root": {
     type: "boolean",

@@ -3,6 +3,7 @@ import {
   capturedTables,
   expectedPublication,
   findPublication,
+  isSkipped,
   listOf,
   type Publication,
   publicationDenied,
@@ -42,6 +43,16 @@ export async function validate(context: Context<PostgresConfig>): Promise<void> 
       const captured = capturedTables(scope, publication, all);
       const foreign = await omittedForeignTables(connection, config, { captured, publication });
       const tables = captured.filter(({ oid }) => !foreign.has(oid));
+
+      const isListed = config["table.include.list"]?.length && !config["skip.tables.without.key"];
+      const omitted = isListed ? tables.filter((table) => isSkipped(config, publication, table)) : [];
+      if (omitted.length > 0) {
+        throw new ConfigError(
+          `Publishing ${listOf(omitted)} would make PostgreSQL reject its updates and deletes. Give it a primary key or REPLICA IDENTITY FULL. ` +
+            "If it gets only inserts, set publication.autocreate.mode=filtered.",
+          { key: "table.include.list" },
+        );
+      }
 
       if (mode !== "initial_only") {
         await Connection.use(context, "replication", (replication) => replication.query("IDENTIFY_SYSTEM"));

@@ -130,6 +130,25 @@ export function postgresIncidents(worker: Worker): void {
     await db.untilCopied("n", after!);
   });
 
+  test("a mask whose predicate matches no table's topic is rejected", async () => {
+    await using db = await scene("masked", `${tables("ssn text")} INSERT INTO t VALUES (1, '123')`);
+    const masking = (pattern: string) =>
+      db.capture({
+        ...FLATTENED,
+        transforms: "rows,mask",
+        "transforms.mask.type": "MaskField$Value",
+        "transforms.mask.fields": "ssn",
+        "transforms.mask.predicate": "p",
+        predicates: "p",
+        "predicates.p.type": "TopicNameMatches",
+        "predicates.p.pattern": pattern,
+      });
+    await assert.rejects(masking("public.t"), /would hide nothing.*masked\.public\.t/);
+    await masking("masked.public.t");
+    await db.copy();
+    await db.untilCopied("ssn", [""]);
+  });
+
   test("a truncation deletes no row of another connector in the same topic", async () => {
     await using db = await scene("shard1", `${tables("n int")} INSERT INTO t VALUES (1)`);
     await using other = await scene("shard2", `${tables("n int")} INSERT INTO t VALUES (2)`);

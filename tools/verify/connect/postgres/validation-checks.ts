@@ -44,6 +44,7 @@ export const validationChecks: Record<string, Check> = {
       return lines.join("\n");
     };
     assert.match(await warningsOf({ "publication.autocreate.mode": "all_tables" }), /rejects UPDATE.*public.keyless/);
+    await assert.rejects(warningsOf({ "table.include.list": "public.keyless" }), /would make PostgreSQL reject/);
     assert.match(await warningsOf({ "table.include.list": "t" }), /^No table matches[^\n]*$/);
 
     const filtered = { "publication.autocreate.mode": "filtered", "table.include.list": "public.t" };

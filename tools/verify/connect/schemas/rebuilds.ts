@@ -226,7 +226,12 @@ export function rebuildTests(site: Site): void {
     await from.query("ALTER TABLE t DROP card");
     const words = ["connect", "verify", "cards-source", "public.t", "--sink", "cards-sink", "--url", site.url];
     assert.match(await moldau(1, ...words), /has these columns: note\..*the source has dropped: card\./s);
-    await to.query("DROP VIEW numbers; ALTER TABLE t DROP card, ALTER id TYPE bigint");
+    await eventually(
+      async () => assert.deepEqual(await site.incidentsOf("cards"), ["outdated-columns:public.t"]),
+      WAIT,
+    );
+    await to.query("DROP VIEW numbers; ALTER TABLE t ALTER id TYPE bigint");
+    await eventually(async () => assert.deepEqual(await site.incidentsOf("cards"), []), WAIT);
     assert.match(await moldau(0, ...words), /column id is bigint instead of integer/);
     await remove(site, "cards");
   });

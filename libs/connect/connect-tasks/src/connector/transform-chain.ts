@@ -2,6 +2,7 @@ import { ConfigError, errorKindOf, withPrefix } from "@moldau/connect";
 import type {
   ApplyTransform,
   ConfigDefinition,
+  ConfigProblem,
   ConnectRecord,
   Predicate,
   Properties,
@@ -18,12 +19,16 @@ interface Link extends Step {
   readonly apply: ApplyTransform;
   /** The start of its keys. */
   readonly prefix: string;
+  /** Set if the transform hides data only in the topics that a predicate names. */
+  readonly hidesIn?: { readonly test: Test; readonly key: string } | undefined;
 }
 
 export interface TransformChain {
   readonly transform: ApplyTransform;
   /** Returns the classes of the transforms that change the topic of a record. */
   routersOf(this: void, record: ConnectRecord): string[];
+  /** Returns a problem for each transform that hides data, but whose predicate matches none of these topics. */
+  unmatchedPredicates(this: void, topics: readonly string[]): ConfigProblem[];
   /** Whether one of the transforms masks or removes fields. */
   readonly hidesData: boolean;
 }
@@ -86,8 +91,10 @@ export async function createTransformChain(
     const test = predicate ? tests.get(predicate) : undefined;
     if (apply === undefined) continue;
     hidesData ||= plugin.hidesData === true;
+    const namesTopics = !negate && properties[`predicates.${predicate}.type`]?.trim().endsWith("TopicNameMatches");
     links.push({
       prefix,
+      hidesIn: plugin.hidesData && test && namesTopics ? { test, key: `predicates.${predicate}.pattern` } : undefined,
       stage: "TRANSFORMATION",
       className: plugin.name,
       label: `The transform ${alias}`,
@@ -101,7 +108,29 @@ export async function createTransformChain(
     const message = `${key} has no effect, because the key ${list} does not list its name. List it, or remove the key.`;
     findings.unused.push({ key, message });
   }
-  return { transform: (record) => applyAll(links, record), routersOf: (record) => routersOf(links, record), hidesData };
+  return {
+    transform: (record) => applyAll(links, record),
+    routersOf: (record) => routersOf(links, record),
+    unmatchedPredicates: (topics) => unmatchedPredicates(links, topics),
+    hidesData,
+  };
+}
+
+function unmatchedPredicates([link, ...later]: readonly Link[], topics: readonly string[]): ConfigProblem[] {
+  if (link === undefined || topics.length === 0) return [];
+  const records = topics.map((topic) => ({ topic, value: null }));
+  if (link.hidesIn && !records.some(link.hidesIn.test)) {
+    const { key } = link.hidesIn;
+    const message = `${link.label} would hide nothing, because ${key} matches no topic. It must match a whole name, such as ${topics[0]}.`;
+    return [{ key, message }];
+  }
+  if (link.className.endsWith(".RegexRouter"))
+    return unmatchedPredicates(
+      later,
+      records.map((record) => link.apply(record)!.topic),
+    );
+  // Only real records show where another router sends them.
+  return /Router$|Topic/.test(link.className) ? [] : unmatchedPredicates(later, topics);
 }
 
 function routersOf([link, ...later]: readonly Link[], record: ConnectRecord): string[] {

@@ -34,6 +34,8 @@ class Preview implements DryRun {
   readonly errors: TaskError[] = [];
   /** The settings that do not fit a record. */
   readonly unmatched: ConfigProblem[] = [];
+  /** The tables of a change capture source. */
+  tables = (): readonly { name: string }[] => [];
   private idle: NodeJS.Timeout | undefined;
 
   constructor(private readonly scope: Scope) {}
@@ -81,7 +83,19 @@ export async function dryRun(properties: Properties, scope: Scope): Promise<DryR
 /** Applies the connector's rules to a source's first records, or to a sink's latest, and returns the settings that do not fit them. */
 export async function unmatchedRules(properties: Properties, scope: Scope): Promise<ConfigProblem[]> {
   const connector = await openFirstTask(properties, scope);
-  return (await runPreview(connector, { timeoutMs: SAMPLING_MS, offsetsMax: SAMPLED_OFFSETS })).unmatched;
+  const preview = await runPreview(connector, { timeoutMs: SAMPLING_MS, offsetsMax: SAMPLED_OFFSETS });
+  return [...preview.unmatched, ...connector.unmatchedPredicates(allTopicsOf(connector, preview))];
+}
+
+/** The topics of the connector's records before its transforms, or none if they are not all known. */
+function allTopicsOf(connector: Connector, preview: Preview): readonly string[] {
+  if (!isSource(connector)) return connector.common.topics;
+  const { topic, "topic.prefix": prefix, "topic.delimiter": delimiter } = connector.context.config;
+  if (typeof topic === "string") return [topic];
+  const topics = preview.tables().map(({ name }) => `${prefix as string}.${name}`);
+  // The connector would replace other characters.
+  const arePlain = delimiter === "." && topics.every((each) => /^[\w.-]+$/.test(each));
+  return arePlain && connector.context.properties["topic.naming.strategy"] === undefined ? topics : [];
 }
 
 /** A sink's preview begins at most `offsetsMax` before the end of each partition. */
@@ -105,6 +119,7 @@ async function previewSource(connector: Connector<SourceConnector>, preview: Pre
     taskId: 0,
     taskCount: 1,
     isDryRun: true,
+    reportTables: (current) => void (preview.tables = current),
     offset: () => undefined,
     onCommitted: () => undefined,
     sleep: (ms) => scope.sleep(ms),

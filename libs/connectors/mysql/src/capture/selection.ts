@@ -1,3 +1,4 @@
+import { ConfigError } from "@moldau/connect";
 import { ChangeCapture, includedNames, type StatesContext, type TableId } from "@moldau/connectors-change-capture";
 import type { TableDefinition } from "../columns/definition";
 import type { Modes, Origin } from "../columns/representations";
@@ -33,6 +34,10 @@ export function createSelection(
     sourceSchema: source.schema,
     namespaceKind: "database",
   });
+  if (config["include.query"] && capture.hiddenColumns.hasRules) {
+    const key = "include.query";
+    throw new ConfigError(`Statements contain the values of masked and excluded columns. Set ${key}=false.`, { key });
+  }
   const includesDatabase = includedNames(config, "database");
   const { sourcePartition } = capture;
   let hasWarned = false;

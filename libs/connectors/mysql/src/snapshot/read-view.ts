@@ -98,8 +98,8 @@ async function blockWrites(locker: Connection, { context, listTables }: ReadView
 
 export function missingLockPrivilege(cause?: unknown): Error {
   return new ConfigError(
-    "The account may not lock tables, which a snapshot does for a moment. " +
-      "Grant it RELOAD on *.* or LOCK TABLES on the captured databases, or set snapshot.locking.mode to none.",
+    "The account may not lock tables, which a snapshot does for a moment if a table has no key. " +
+      "Grant it RELOAD on *.* or LOCK TABLES on the captured databases, or set snapshot.locking.mode to none. To leave such tables out, set skip.tables.without.key=true.",
     { key: "database.user", cause },
   );
 }

@@ -113,13 +113,12 @@ export function capturedTables(
 
 /**
  * Whether the table is left out, because publishing it without a usable replica identity would make the application's updates
- * fail. By default, only a table that the user has named is published regardless.
+ * fail. Only an explicit `publication.autocreate.mode` publishes it regardless.
  */
 export function isSkipped(config: PostgresConfig, publication: Publication | undefined, table: ListedTable): boolean {
   const skips = config["skip.tables.without.key"];
   if (skips && !table.hasReplicaIdentity) return true;
-  const isNamed = config["publication.autocreate.mode"] !== undefined || Boolean(config["table.include.list"]?.length);
-  if (!skips && isNamed) return false;
+  if (!skips && config["publication.autocreate.mode"] !== undefined) return false;
   // Once such a table is published, its inserts have events, and leaving out its older rows would spare nothing.
   const choosesTables =
     publicationMode(config, publication) === "filtered" && config["snapshot.mode"] !== "initial_only";

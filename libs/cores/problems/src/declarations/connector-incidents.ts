@@ -181,7 +181,7 @@ export const CONNECTOR_INCIDENTS = {
     repair: ({ subject, source }: Subject & { source: string }) =>
       `Remove the cause, or alter the column yourself. The worker tries again by itself. To try at once, run: \`moldau capture resync ${shellWord(source)} ${shellWord(subject)}\``,
     cause:
-      "A permission, a view or an index keeps a column of a copy from getting its new type. The incident ends by itself when the table has followed.",
+      "A permission, a view or an index keeps a column of a copy from getting its new type, or from being dropped. The incident ends by itself when the table has followed.",
     remedy:
       "Remove the cause that the incident names, or alter the column yourself. Then wait, or run `moldau capture resync`.",
   },

@@ -42,8 +42,9 @@ export function copySchemas(
     });
   }
 
-  /** Only the catalog shows that a column is gone, because an event without it may be an old one that is repeated. */
-  async function dropColumns(table: TargetTable, example: Change, known: SchemaRecord): Promise<void> {
+  /** Only the catalog shows that a column is gone, because an event without it may be an old one that is repeated. Returns why one remains. */
+  async function dropColumns(table: TargetTable, example: Change, known: SchemaRecord): Promise<string | undefined> {
+    let obstacle: string | undefined;
     for (const { quoted: column } of table.droppedColumns(example, known)) {
       const statement = `ALTER TABLE ${table.quoted} DROP ${column}`;
       try {
@@ -51,12 +52,11 @@ export function copySchemas(
         log.info(statement);
       } catch (error) {
         if (errorKindOf(error) === "retriable") throw error;
-        log.warn(
-          `${displayName(table.name)} keeps the column ${column}, which the source has dropped. ${(error as Error).message}`,
-        );
+        obstacle ??= `${displayName(table.name)} keeps the column ${column}, which the source has dropped. ${(error as Error).message}`;
       }
     }
     await table.describe();
+    return obstacle;
   }
 
   /**
@@ -95,10 +95,10 @@ export function copySchemas(
       if (errorKindOf(error) === "retriable") throw error!;
       if (outcome.isBlocked) return { needs: "nothing", obstacle: error!.message };
       await warnIfRejected(example, () => table.adapt(example));
-      await dropColumns(table, example, outcome.record);
+      const remaining = await dropColumns(table, example, outcome.record);
       if (outcome.record.phase === "suspended") return { needs: "rebuild" };
       const needs = outcome.record.needsComparison ? "comparison" : "nothing";
-      if (error === undefined) return { needs };
+      if (error === undefined) return { needs, ...(remaining && { obstacle: remaining }) };
       const obstacle = `${displayName(table.name)} cannot change ${describeRetypes(retypes)}. ${error.message}`;
       if (!keepsFamilies(retypes)) return { needs, obstacle };
       // The column keeps each value as it is or rejects it, so the copy cannot differ unnoticed.
@@ -106,7 +106,7 @@ export function copySchemas(
       await update(source, (known) =>
         known.definition === done.definition ? { ...done, needsComparison: known.needsComparison } : {},
       );
-      return { needs };
+      return { needs, ...(remaining && { obstacle: remaining }) };
     },
 
     async rebuild(record, { isRequested }) {
