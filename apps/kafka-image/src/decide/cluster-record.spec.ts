@@ -16,13 +16,14 @@ const candidate = (nodeId: number | undefined, token: string, clusterId?: string
   address: `${token}:9092`,
   storedClusterId: clusterId,
   hasMetadata: clusterId !== undefined,
+  brokersNeeded: 1,
   newClusterId: `of-${token}`,
 });
 
 /** Takes the steps of one broker, with nobody else acting. */
-function alone(self: Candidate, from: ClusterRecord, { hasSettled = true, wasListed = false } = {}) {
+function alone(self: Candidate, from: ClusterRecord, { listedForMs = Infinity, wasListed = false } = {}) {
   for (let record = from; ;) {
-    const step = nextStep(self, record, { wasListed, hasSettled });
+    const step = nextStep(self, record, { wasListed, listedForMs });
     if (step.kind !== "write") return { step, record };
     record = step.record;
   }
@@ -47,7 +48,7 @@ test("any id may create the cluster, and others join once its founder has the lo
 
 test("after ZooKeeper has lost the record, a broker with data precedes an empty one, or else exits", () => {
   const old = candidate(1, "c", "old");
-  const { step, record } = alone(old, alone(b, EMPTY_RECORD, { hasSettled: false }).record);
+  const { step, record } = alone(old, alone(b, EMPTY_RECORD, { listedForMs: 0 }).record);
   expect(step).toMatchObject({ kind: "resume", clusterId: "old" });
   expect(alone(b, afterRoundOf(old, "old", record)).step).toMatchObject({ kind: "join", clusterId: "old" });
   expect(alone(old, founded).step).toEqual({ kind: "reject", reason: expect.stringContaining("has cluster of-a") });
@@ -60,13 +61,21 @@ test("if ZooKeeper outlasts the volumes, a new cluster begins once every broker 
   expect(alone(candidate(2, "b2"), first.record).step).toMatchObject({ kind: "create", clusterId: "of-b2" });
 });
 
+test("empty brokers that are too few for their replication factor wait longer for brokers with data", () => {
+  const [first, second] = [a, b].map((self) => ({ ...self, brokersNeeded: 2 }));
+  const { step, record } = alone(first!, EMPTY_RECORD, { listedForMs: 10_000 });
+  expect(step).toEqual({ kind: "wait" });
+  expect(alone(second!, record, { listedForMs: 10_000 }).step).toMatchObject({ kind: "create" });
+  expect(alone(first!, record).step).toMatchObject({ kind: "create" });
+});
+
 test("a directory with a cluster id but without the log creates no cluster", () => {
   expect(alone({ ...a, storedClusterId: "old" }, EMPTY_RECORD).step).toEqual({ kind: "wait" });
 });
 
 test("a second broker with a running member's id exits, and one without an id gets a free one", () => {
   const twin = candidate(7, "twin");
-  const restored = afterRoundOf(a, "of-a", alone(twin, founded, { hasSettled: false }).record);
+  const restored = afterRoundOf(a, "of-a", alone(twin, founded, { listedForMs: 0 }).record);
   expect(alone(twin, restored, { wasListed: true }).step).toMatchObject({ kind: "reject" });
   const { record } = alone(candidate(undefined, "y"), alone(candidate(undefined, "x"), founded).record);
   expect(record.brokers.map(({ nodeId }) => nodeId)).toEqual([7, 1001, 1002]);
@@ -107,7 +116,7 @@ test("in any order of starts, kills and lost data, running brokers have one clus
       const { self, membership } = process;
       const step = membership
         ? memberStep({ ...self, ...membership, hasMetadata: container.stored !== undefined }, record)
-        : nextStep(self, record, { wasListed: false, hasSettled: true });
+        : nextStep(self, record, { wasListed: false, listedForMs: Infinity });
       if (step.kind === "write") record = step.record;
       else if (step.kind === "reject") delete container.process;
       else if (step.kind !== "wait") process.membership = step;

@@ -45,6 +45,8 @@ export interface Candidate extends Omit<Broker, "nodeId" | "isMember"> {
   /** The cluster that its directory belongs to. */
   readonly storedClusterId: string | undefined;
   readonly hasMetadata: boolean;
+  /** The number of brokers that its replication factors need. */
+  readonly brokersNeeded: number;
   /** The id for a cluster that it creates. */
   readonly newClusterId: string;
 }
@@ -52,8 +54,8 @@ export interface Candidate extends Omit<Broker, "nodeId" | "isMember"> {
 export interface Progress {
   /** Whether the record has had this process's entry. */
   readonly wasListed: boolean;
-  /** Whether the entry has been there for long enough that running members have seen it. */
-  readonly hasSettled: boolean;
+  /** How long the entry has been there. */
+  readonly listedForMs: number;
 }
 
 export interface Membership {
@@ -70,6 +72,13 @@ type Reject = { readonly kind: "reject"; readonly reason: string };
 
 /** Kafka generates ids above reserved.broker.max.id. */
 export const FIRST_GENERATED_ID = 1_001;
+
+/**
+ * After ZooKeeper has lost the record, brokers with data get this much time to write it before an empty one creates a cluster. They get
+ * more if the empty brokers are too few for their own replication factors. A broker with data that comes later exits.
+ */
+const SETTLE_MS = 2_000;
+const SETTLE_IF_TOO_FEW_MS = 30_000;
 
 /** Decides what a starting broker does about the record that it has read. After a write, it reads the record again. */
 export function nextStep(
@@ -100,8 +109,10 @@ export function nextStep(
     const reason = `another broker of this ZooKeeper has the id ${nodeId}; give each broker its own KAFKA_BROKER_ID`;
     return { kind: "reject", reason };
   }
+  const hasSettled =
+    progress.listedForMs >= (record.brokers.length < self.brokersNeeded ? SETTLE_IF_TOO_FEW_MS : SETTLE_MS);
   // A directory that has a cluster id but no log shows that other brokers have the log.
-  if (others.length > 0 || self.storedClusterId !== undefined || !progress.hasSettled) return { kind: "wait" };
+  if (others.length > 0 || self.storedClusterId !== undefined || !hasSettled) return { kind: "wait" };
   return { kind: "write", record: { ...withEntry(true), clusterId: self.newClusterId, founder: token } };
 }
 

@@ -6,7 +6,7 @@ const FACTORS = [
   "default.replication.factor",
 ];
 
-/** Whether a setting asks for more replicas than one broker can hold. */
-export function asksForReplicas({ settings }: Given): boolean {
-  return FACTORS.some((key) => Number(settings.get(key)) > 1);
+/** The number of brokers that the replication factors of the settings need. */
+export function brokersNeeded({ settings }: Given): number {
+  return Math.max(...FACTORS.map((key) => Number(settings.get(key)) || 1), 1);
 }

@@ -4,7 +4,7 @@
 import { splitAddress } from "@moldau/base";
 import { splitList } from "@moldau/config";
 import { type Given, hasVariable, nodeIdOf, Rejection, type Settings } from "./given";
-import { asksForReplicas } from "./internal-topics";
+import { brokersNeeded } from "./internal-topics";
 import {
   brokerListeners,
   isLoopback,
@@ -42,7 +42,7 @@ export function kraftSettings(given: Given): Settings {
   const { nodeId, roles, voter } = identityOf(given);
   // A user who has not set the roles relies on the sample file, which describes a single node with the id 0 or 1.
   const needsSampleDefaults = !settings.has("process.roles");
-  const suggestsSeveralBrokers = asksForReplicas(given) || nodeId > 1;
+  const suggestsSeveralBrokers = brokersNeeded(given) > 1 || nodeId > 1;
   if (needsSampleDefaults && !namesControllers(given) && suggestsSeveralBrokers) {
     throw new Rejection(withoutControllers(nodeId));
   }

@@ -25,14 +25,15 @@ test.each([
 test("variables for Java and ZooKeeper are reported once, and those that protect something reach the server", () => {
   const sorted = sortVariables({
     KAFKA_HEAP_OPTS: "-Xmx1g",
+    KAFKA_METRIC_REPORTERS: "io.confluent.metrics.reporter.ConfluentMetricsReporter",
     KAFKA_LOG4J_ROOT_LOGLEVEL: "WARN",
     KAFKA_ZOOKEEPER_CONNECT: "zookeeper:2181",
     KAFKA_OPTS: "-Djava.security.auth.login.config=/jaas.conf",
     KAFKA_CONFLUENT_AUTHORIZER_ACCESS_RULE_PROVIDERS: "CONFLUENT",
   });
   expect(sorted).toEqual({
-    ignored: ["KAFKA_HEAP_OPTS"],
-    removed: ["KAFKA_HEAP_OPTS", "KAFKA_LOG4J_ROOT_LOGLEVEL", "KAFKA_ZOOKEEPER_CONNECT"],
+    ignored: ["KAFKA_HEAP_OPTS", "KAFKA_METRIC_REPORTERS"],
+    removed: ["KAFKA_HEAP_OPTS", "KAFKA_LOG4J_ROOT_LOGLEVEL", "KAFKA_METRIC_REPORTERS", "KAFKA_ZOOKEEPER_CONNECT"],
     logLevel: "warn",
   });
 });

@@ -10,6 +10,7 @@ const IGNORED = [
 ];
 /** The listeners take the place of these keys of Kafka 2. */
 const TRANSLATED = /^KAFKA_(CFG_)?(ADVERTISED_HOST_NAME|ADVERTISED_PORT|PORT)$/;
+const CONFLUENT_REPORTER = "io.confluent.metrics.reporter.ConfluentMetricsReporter";
 const LOG_LEVEL = "KAFKA_LOG4J_ROOT_LOGLEVEL";
 
 interface SortedVariables {
@@ -28,7 +29,8 @@ export function logLevelOf(text: string | undefined): string | undefined {
 export function sortVariables(env: Environment): SortedVariables {
   const names = Object.keys(env).sort();
   const logLevel = logLevelOf(env[LOG_LEVEL]);
-  const foreign = names.filter((name) => IGNORED.some((pattern) => pattern.test(name)));
+  const feedsControlCenter = (name: string) => name === "KAFKA_METRIC_REPORTERS" && env[name] === CONFLUENT_REPORTER;
+  const foreign = names.filter((name) => feedsControlCenter(name) || IGNORED.some((pattern) => pattern.test(name)));
   const hasEffect = (name: string) => /_ZOOKEEPER_(CONNECT|SET_ACL)$/.test(name) || (name === LOG_LEVEL && logLevel);
   return {
     ignored: foreign.filter((name) => !hasEffect(name)),

@@ -2,6 +2,7 @@ import { randomBytes } from "node:crypto";
 import { randomUuid } from "@moldau/base";
 import { onCredentialStore, type StoreCredential } from "@moldau/container";
 import { nodeIdOf, type Settings } from "../decide/given";
+import { brokersNeeded } from "../decide/internal-topics";
 import { parseConnect } from "../decide/zookeeper-connect";
 import { interBrokerAddress, isReachedById, openAddress, zooKeeperSettings } from "../decide/zookeeper-node";
 import { meet, memberRound, stayMember } from "../zookeeper/meet";
@@ -31,6 +32,7 @@ export async function replaceZooKeeper({ given: read }: Node, metadataDir: strin
     nodeId: nodeIdOf(given) ?? stored.nodeId,
     storedClusterId: stored.clusterId,
     hasMetadata: stored.hasMetadata,
+    brokersNeeded: brokersNeeded(given),
     // As in Kafka with ZooKeeper, CLUSTER_ID has no effect. A random id tells two new clusters apart.
     newClusterId: randomUuid(random),
   });

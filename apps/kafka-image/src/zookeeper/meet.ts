@@ -18,11 +18,6 @@ import type { RecordStore } from "./record-store";
 
 export const WAITING_ROUND_MS = 100;
 const MEMBER_ROUND_MS = 500;
-/**
- * After ZooKeeper has lost the record, brokers with data get this much time to write it before an empty one creates a cluster. Safety
- * does not depend on it: a broker that comes later exits.
- */
-const SETTLE_MS = 2_000;
 /** The wait for ZooKeeper, and then for a member. */
 const PATIENCE_MS = 60_000;
 /** The nodes of a killed broker remain until its session expires, which takes 18 seconds by Kafka's default. */
@@ -41,10 +36,11 @@ export async function meet(store: RecordStore, connect: string, self: Candidate)
       reachedMs ??= nowMs;
       listedMs = record.brokers.some(({ token }) => token === self.token) ? (listedMs ?? nowMs) : undefined;
       wasListed ||= listedMs !== undefined;
-      const hasSettled = reading.isEmbedded || nowMs - (listedMs ?? nowMs) >= SETTLE_MS;
+      // No broker of another container can come to an embedded ZooKeeper.
+      const listedForMs = reading.isEmbedded ? Infinity : nowMs - (listedMs ?? nowMs);
       const foreign = foreignBrokers(reading, self.hasMetadata || record.clusterId !== undefined);
       if (foreign !== undefined && nowMs - reachedMs > FOREIGN_SESSION_MS) throw new Rejection(foreign);
-      const step = foreign === undefined ? nextStep(self, record, { wasListed, hasSettled }) : undefined;
+      const step = foreign === undefined ? nextStep(self, record, { wasListed, listedForMs }) : undefined;
       if (step?.kind === "reject") throw new Rejection(step.reason);
       if (step !== undefined && "clusterId" in step) return step;
       if (step?.kind === "write") await reading.replace(step.record);

@@ -1,9 +1,11 @@
+import { generateKeyPairSync } from "node:crypto";
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connect, type ConnectionOptions, type SecureContext, TLSSocket } from "node:tls";
 import { quietPeriod, simulateDelay, until } from "@moldau/e2e-support";
+import { md, pki } from "node-forge";
 import {
   type CertificateAndKey,
   type CertificateRequest,
@@ -243,4 +245,17 @@ it("takes a folder with tls.key and tls.crt as a key store, and follows its chan
   put(await issue("second"));
   await until("the second certificate", () => credentials.certificate?.subject === "CN=second");
   expect(await shake(credentials.context)).toContain("TLSv1.3");
+});
+
+it("a key of 1,024 bits is rejected with the remedy", async () => {
+  const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 1024 });
+  const key = privateKey.export({ type: "pkcs8", format: "pem" }) as string;
+  const signer = pki.privateKeyFromPem(key);
+  const certificate = pki.createCertificate();
+  certificate.publicKey = pki.setRsaPublicKey(signer.n, signer.e);
+  certificate.setSubject([{ name: "commonName", value: "short" }]);
+  certificate.setIssuer(certificate.subject.attributes);
+  certificate.sign(signer, md.sha256.create());
+  const values = { "ssl.keystore.key": key, "ssl.keystore.certificate.chain": pki.certificateToPem(certificate) };
+  await expect(load({ ...values, "ssl.keystore.type": "PEM" })).rejects.toThrow("at least 2,048 bits");
 });
