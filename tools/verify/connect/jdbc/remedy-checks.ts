@@ -1,6 +1,6 @@
 // Each check provokes an error, applies each of the settings that its message advises, and looks at the result.
 import assert from "node:assert/strict";
-import { Schemas, type SinkRecord, testSink, testSource } from "@moldau/connect";
+import { Schemas, type SinkRecord, type StoredOffset, testSink, testSource } from "@moldau/connect";
 import { debeziumSink, jdbcSource } from "@moldau/connectors-jdbc";
 import { advisedSettings } from "@moldau/e2e-support";
 import type { Checks } from "../../../support/suites";
@@ -78,6 +78,23 @@ export const remedyChecks: Checks<Subject> = {
     assert.match(await messageOf(excluding("id")), /primary key/);
     await excluding("other:crad,hidden:card");
     assert.deepEqual(await rowsOf(db, "SELECT * FROM hidden"), ["1|5"]);
+  },
+
+  async "the remedy for rows that a failover has lost works"(db) {
+    await db.query("CREATE TABLE lost (id int PRIMARY KEY)");
+    await db.query("INSERT INTO lost VALUES (1), (9)");
+    const config = { ...db.config, mode: "incrementing", "incrementing.column.name": "id", "table.whitelist": "lost" };
+    const read = async (count: number, offsets: StoredOffset[]) => {
+      const task = await testSource(jdbcSource, { config, offsets });
+      const records = await task.take(count).finally(() => task.close());
+      return { values: records.map(({ value }) => value), offsets: task.commit() };
+    };
+    // The state then names another server.
+    const stored = JSON.stringify((await read(2, [])).offsets).replace(/(server\W+)\d/, "$1x");
+    await db.query("UPDATE lost SET id = 2 WHERE id = 9");
+    assert.match(await messageOf(read(1, JSON.parse(stored) as StoredOffset[])), /failed over.*the row 9/);
+    const movedBack = stored.replace('"incrementing":9', '"incrementing":1');
+    assert.deepEqual((await read(1, JSON.parse(movedBack) as StoredOffset[])).values, [{ id: 2 }]);
   },
 
   async "the remedies of the source work"(db) {
