@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { randomUuid } from "@moldau/base";
 import { onCredentialStore, type StoreCredential } from "@moldau/container";
+import { sleep } from "@moldau/timers";
 import { nodeIdOf, type Settings } from "../decide/given";
 import { brokersNeeded } from "../decide/internal-topics";
 import { parseConnect } from "../decide/zookeeper-connect";
@@ -10,6 +11,11 @@ import { openRecordStore } from "../zookeeper/record-store";
 import { containerName } from "./container-name";
 import { type Node, storedIdentity } from "./read-node";
 import { say } from "./run-moldau";
+
+const READY_MS = 60_000;
+const NOT_READY =
+  "WARNING: this broker is not ready after a minute. The brokers hold the metadata, so a majority of them must be running with " +
+  "their data. Start the others. If most have lost their data, remove that of the rest to begin a new cluster, and give each a volume.";
 
 export interface Replacement {
   readonly settings: Settings;
@@ -54,6 +60,7 @@ export async function replaceZooKeeper({ given: read }: Node, metadataDir: strin
     console.error(`moldau: ${reason}`);
     process.exit(1);
   });
+  void sleep(READY_MS, { ref: false }).then(() => isReady || say(NOT_READY));
   return {
     settings: zooKeeperSettings(given, membership),
     async finishStart() {

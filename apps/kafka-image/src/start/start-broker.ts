@@ -10,6 +10,7 @@ import { brokerVariablesOfDebezium } from "../decide/debezium";
 import { type Given, Rejection, type Settings } from "../decide/given";
 import { kraftSettings, modeOf, VOTERS } from "../decide/kraft-node";
 import { sortVariables } from "../decide/variables";
+import { variablesOfCommands } from "../decide/wurstmeister";
 import { zooKeeperSettings } from "../decide/zookeeper-node";
 import { type Node, readNode, storedIdentity } from "./read-node";
 import { runMoldau, say } from "./run-moldau";
@@ -20,6 +21,7 @@ const BITNAMI_INIT_SCRIPTS = "/docker-entrypoint-initdb.d";
 export async function startBroker(args: string[]): Promise<void> {
   const { file, overrides } = parseStartArguments(args);
   Object.assign(process.env, brokerVariablesOfDebezium(process.env));
+  Object.assign(process.env, variablesOfCommands(process.env, outputOfCommand));
   const node = readNode(file, overrides);
   const { given } = node;
   const { ignored, removed, logLevel } = sortVariables(process.env);
@@ -92,6 +94,15 @@ function completeSettings(given: Given): Settings {
     case "ZooKeeper":
       return zooKeeperSettings(given, undefined);
   }
+}
+
+function outputOfCommand(variable: string): string {
+  const { status, stdout } = spawnSync("bash", ["-c", process.env[variable]!], {
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const output = String(stdout).trim();
+  if (status === 0 && output !== "") return output;
+  throw new Rejection(`${variable} gave no value (status ${status}); the image has hostname, curl, wget, sed and awk`);
 }
 
 /** Bitnami's image runs these scripts before its first start. Source: kafka_custom_init_scripts in libkafka.sh. */

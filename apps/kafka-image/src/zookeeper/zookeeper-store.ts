@@ -12,6 +12,12 @@ const EARLIER_NODE_PREFIX = "moldau-";
 
 type Done<T> = (error: Error | Exception | null, result?: T) => void;
 
+/** The internals of the library for which it has no options. */
+interface ConnectionManager {
+  readonly socket: Socket;
+  onSocketData(bytes: Buffer): void;
+}
+
 export class ZooKeeperStore {
   private client: Client | undefined;
   private readonly path: string;
@@ -90,8 +96,18 @@ export class ZooKeeperStore {
 
   private open(): Client {
     const client = createClient(this.connect.servers.join(), { spinDelay: SPIN_MS });
-    // The library has no option for this. Its connection must not keep a server alive that has stopped.
-    const { connectionManager } = client as unknown as { connectionManager: { socket: Socket } };
+    const { connectionManager } = client as unknown as { connectionManager: ConnectionManager };
+    // The library throws in its socket's listener at a response that it does not expect, which would end the broker. That happens
+    // when a client is closed while it connects.
+    const receive = connectionManager.onSocketData.bind(connectionManager);
+    connectionManager.onSocketData = (bytes) => {
+      try {
+        receive(bytes);
+      } catch {
+        connectionManager.socket.destroy();
+      }
+    };
+    // The connection must not keep a server alive that has stopped.
     client.on("connected", () => connectionManager.socket.unref());
     // A ZooKeeper that has lost its data would reject the former session forever.
     client.on("disconnected", () => {

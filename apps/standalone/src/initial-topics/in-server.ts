@@ -11,6 +11,8 @@ import { type InitialTopic, initialTopics, VARIABLE } from "./variable";
 const CREATE_TOPICS_VERSION = 7;
 const TIMEOUT_MS = 10_000;
 const RETRY_MS = 2_000;
+/** The other brokers get about a minute to start. */
+const ROUNDS_BEFORE_WARNING = 30;
 const READY_POLL_MS = 25;
 /** The errors that are retried, because the other brokers may not have started yet. */
 const TRANSIENT: readonly number[] = [
@@ -31,7 +33,7 @@ export function withInitialTopics(role: Role): Role {
       const running = await role.start(context);
       const { log } = context.telemetry;
       let pending = initialTopics(process.env, (text) => log.warn(text));
-      let wasAttempted = false;
+      let rounds = 0;
       let isStopped = false;
       // An attempt resolves with the topic if it must be retried, and otherwise with an empty list.
       const attempt = async (topic: InitialTopic): Promise<InitialTopic[]> => {
@@ -42,26 +44,27 @@ export function withInitialTopics(role: Role): Role {
         if (errorCode === KafkaError.NONE || errorCode === KafkaError.TOPIC_ALREADY_EXISTS) return [];
         const isRetried = TRANSIENT.includes(errorCode);
         const outcome = isRetried ? "will be retried" : "was not created";
-        if (!isRetried || !wasAttempted)
-          log.warn(`${VARIABLE}: ${topic.name} ${outcome}: ${errorMessage ?? kafkaErrorName(errorCode)}`);
+        const text = `${VARIABLE}: ${topic.name} ${outcome}: ${errorMessage ?? kafkaErrorName(errorCode)}`;
+        if (!isRetried || rounds === ROUNDS_BEFORE_WARNING) log.warn(text);
+        else if (rounds === 0) log.info(text);
         return isRetried ? [topic] : [];
       };
       void (async () => {
         for (
           ;
           pending.length > 0 && !isStopped;
-          await delay(wasAttempted ? RETRY_MS : READY_POLL_MS, undefined, { ref: false })
+          await delay(rounds > 0 ? RETRY_MS : READY_POLL_MS, undefined, { ref: false })
         ) {
           if (running.notReady().length > 0) continue;
           pending = (await Promise.all(pending.map(attempt))).flat();
-          wasAttempted = true;
+          rounds++;
         }
       })();
       return {
         ...running,
         notReady: (query) => [
           ...running.notReady(query),
-          ...(wasAttempted || pending.length === 0 ? [] : [`creating the topics of ${VARIABLE}`]),
+          ...(rounds > 0 || pending.length === 0 ? [] : [`creating the topics of ${VARIABLE}`]),
         ],
         stop() {
           isStopped = true;
