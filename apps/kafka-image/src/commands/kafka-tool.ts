@@ -43,9 +43,12 @@ async function addUser({ connect, name, passwords, remaining }: ScramChange): Pr
     return { name, mechanism, iterations, salt: salt.toString("base64"), saltedPassword };
   });
   const isStored = await (await import("../zookeeper/clients.js")).addCredentials(connect, credentials);
-  if (remaining !== undefined) return kafkaTool("kafka-configs", remaining);
-  console.log(`Completed updating config for entity: user-principal '${name}'.`);
+  console.log(
+    `Completed updating ${remaining ? "the SCRAM credentials" : "config"} for entity: user-principal '${name}'.`,
+  );
   if (!isStored) console.error("The user is created when a broker of this ZooKeeper is ready.");
+  // The other changes need a broker, and may fail by themselves.
+  if (remaining !== undefined) await kafkaTool("kafka-configs", remaining);
 }
 
 /** For the file that the original image would have written, it returns one with the id and the directories of this node. */

@@ -24,7 +24,7 @@ const IGNORED: Record<keyof typeof PREFIXES, readonly RegExp[]> = {
     /^PLUGIN_DISCOVERY$/,
     /^OFFSET_FLUSH_TIMEOUT_MS$/,
   ],
-  sql: [/^HOST_NAME$/, /^CONFIG_DIR$/, /^APPLICATION_ID$/],
+  sql: [/^HOST_NAME$/, /^CONFIG_DIR$/, /^APPLICATION_ID$/, /^KSQL_LOGGING_PROCESSING_TOPIC_REPLICATION_FACTOR$/],
 };
 const IGNORED_BY_ALL = [/^CONFLUENT_(SUPPORT|LICENSE|METRICS|TELEMETRY|MONITORING|TOPIC)/];
 /** These only feed Control Center. Another interceptor may change records, so the service gets its variable. */

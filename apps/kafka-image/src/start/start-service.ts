@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { existsSync, globSync } from "node:fs";
 import { readConfigFile, splitList } from "@moldau/config";
 import { onReady } from "@moldau/container";
-import type { Environment } from "../decide/given";
+import { type Environment, Rejection } from "../decide/given";
 import { isBuiltIn, javaPluginProblem } from "../decide/plugins";
 import { embeddedWorkerVariables, PREFIXES, serviceVariables } from "../decide/service-variables";
 import { runMoldau, say } from "./run-moldau";
@@ -50,6 +50,13 @@ const PLUGIN_FOLDERS = ["/usr/share/java", "/usr/share/confluent-hub-components"
 export async function startService(service: keyof typeof SERVICES, file?: string): Promise<void> {
   const { command, fileFlag = [], readyText, cluster } = SERVICES[service];
   const { env } = process;
+  if (service === "sql" && env.KSQL_KSQL_QUERIES_FILE) {
+    const file = env.KSQL_KSQL_QUERIES_FILE;
+    throw new Rejection(
+      `KSQL_KSQL_QUERIES_FILE is not supported. Remove it, and run "ksql --file ${file} http://HOST:8088" once the server is ready. ` +
+        "The server then also accepts statements from everyone who can reach its port.",
+    );
+  }
   const worker = service === "sql" ? embeddedWorkerVariables(env) : undefined;
   if (worker !== undefined) startEmbeddedWorker(worker);
   const { env: completed, ignored } = serviceVariables(service, env);

@@ -11,3 +11,11 @@ it("prints the warning of a query about its properties once", async () => {
   await interpreter.run({ text: "SELECT * FROM s; SELECT * FROM t;" }, new AbortController().signal);
   expect(notes.write.mock.calls).toEqual([["warning: The property a has no effect.\n"]]);
 });
+
+it.each(["exit", "EXIT ;\nSELECT * FROM t;"])("a script ends at %j", async (end) => {
+  const session = { terminal: { output: {} } } as unknown as Session;
+  const query = jest.fn(() => Promise.resolve({ batches: Readable.from([]) }));
+  const interpreter = new Interpreter({ query } as unknown as SqlClient, session);
+  await interpreter.run({ text: `SELECT * FROM s;\n${end}\n` }, new AbortController().signal);
+  expect(query).toHaveBeenCalledTimes(1);
+});

@@ -33,6 +33,8 @@ export class Interpreter {
   /** Stops at the first error. Rejects with the signal's reason if it is aborted. */
   async run({ text: script, path, depth = 0 }: Script, signal: AbortSignal): Promise<void> {
     for (const { text, firstLine } of splitScript(script)) {
+      // Scripts that are piped to ksqlDB's prompt end with this word.
+      if (/^\s*(?:exit|quit)\s*;?\s*$/i.test(text)) return;
       try {
         signal.throwIfAborted();
         const sql = substituteVariables(text, this.variables, firstLine);
