@@ -65,6 +65,8 @@ function defaultsOf(service: keyof typeof PREFIXES, env: Environment): Environme
     // The statements for such a container were written for ksqlDB.
     KSQL_MOLDAU_SQL_DIALECT: "ksql",
     KSQL_BOOTSTRAP_SERVERS: env.KSQL_KSQL_STREAMS_BOOTSTRAP_SERVERS,
+    // ksqlDB also reads the keys of Streams without their prefix, and Confluent's own files rely on that for this one.
+    KSQL_KSQL_STREAMS_CACHE_MAX_BYTES_BUFFERING: env.KSQL_CACHE_MAX_BYTES_BUFFERING,
     KSQL_KSQL_CONNECT_URL: hasEmbeddedWorker(env) ? workerUrl : undefined,
   };
 }

@@ -6,6 +6,7 @@ import { bootstrapServer, type OptionDefinition, type Options, requireOptions } 
 import type { KafkaTool, ToolRun } from "../tool";
 import { ToolError, ToolUsageError } from "../tool-error";
 import { topicNames } from "../topic-names";
+import { awaitTopics } from "./await-topics";
 import { groupSettings } from "./group-settings";
 import { formatterOf } from "./record-formatter";
 import { schemaFormatter, schemaTypeOf } from "./schema-classes";
@@ -107,7 +108,14 @@ async function run(tool: ToolRun): Promise<void> {
       onRevoked: () => (autoCommit ? consumer?.commit() : undefined),
     });
     if (groupId !== undefined) await consumer.subscribe(topics);
-    else await consumer.assign(await startPositions(options, admin, topics, settings.offsetReset));
+    else {
+      const timeoutMs = options.integer("timeout-ms") ?? -1;
+      const state = await awaitTopics(admin, topics, { terminal: tool.terminal, timeoutMs });
+      if (state === "missing") return void tool.warn("Processed a total of 0 messages");
+      // All records of a topic that has appeared were written after the start.
+      const reset = state === "appeared" ? "earliest" : settings.offsetReset;
+      await consumer.assign(await startPositions(options, admin, topics, reset));
+    }
     await consume(tool, consumer, format, autoCommit);
   } finally {
     await consumer?.close({ commit: autoCommit });
