@@ -1,22 +1,17 @@
 import nx from "@nx/eslint-plugin";
 import tseslint from "typescript-eslint";
-import { commentSubject } from "./tools/build/workspace/comment-subject.mjs";
+import { depConstraints } from "./tools/build/workspace/boundaries.mjs";
 import { mixedCondition } from "./tools/build/workspace/mixed-condition.mjs";
 import { noInternals } from "./tools/build/workspace/no-internals.mjs";
 import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.mjs";
 import { noSleep } from "./tools/build/workspace/no-sleep.mjs";
 import { noTools } from "./tools/build/workspace/no-tools.mjs";
-import { nameOf, packages } from "./tools/build/workspace/packages.mjs";
+import { taggedWith } from "./tools/build/workspace/packages.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
-// Further rules are in .oxlintrc.json. The allowed imports come from one table, tools/build/workspace/packages.json.
-const pure = packages.filter(([, declared]) => declared.pure).map(([path]) => path);
-const forBrowsers = packages.filter(([, declared]) => declared.browser).map(([path]) => path);
-
-const depConstraints = packages.map(([path, declared]) => ({
-  sourceTag: `package:${nameOf(path)}`,
-  onlyDependOnLibsWithTags: [nameOf(path), ...declared.imports].map((name) => `package:${name}`),
-}));
+// Further rules are in .oxlintrc.json. knip checks that each package declares what it imports.
+const pure = taggedWith("pure");
+const forBrowsers = taggedWith("browser");
 const moduleBoundaries = (allow) => ["error", { allowCircularSelfDependency: true, allow, depConstraints }];
 
 export default tseslint.config(
@@ -110,8 +105,7 @@ export default tseslint.config(
   {
     files: ["{libs,apps}/**/*.ts"],
     ignores: ["**/*.spec.ts", "**/testing/**", "**/bench/**", "**/generated/**"],
-    plugins: { comments: { rules: { subject: commentSubject } } },
-    rules: { "no-nested-ternary": "error", "comments/subject": "error" },
+    rules: { "no-nested-ternary": "error" },
   },
   {
     // Cores decide: no I/O, clock, randomness or waiting. The compiler (no node types) and these rules say so.

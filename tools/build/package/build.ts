@@ -1,6 +1,6 @@
 // Writes the folder dist: the bundled programs and libraries that make the repository's root an npm package.
 import { build, type BuildOptions, type Metafile } from "esbuild";
-import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, globSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import consoleBundles from "../workspace/console-bundles.json";
 import { threads } from "../workspace/late-bundles.json";
@@ -118,14 +118,9 @@ function describe(packageName: string, types?: string): void {
 
 /** Folders of this repository's packages for Node, by name. */
 function workspaceFolders(): Map<string, string> {
-  const packages = JSON.parse(readFileSync(join(root, "tools/build/workspace/packages.json"), "utf8")) as Record<
-    string,
-    { browser?: boolean }
-  >;
-  const folders = Object.keys(packages).filter(
-    (path) => !path.startsWith("$") && !packages[path]!.browser && !path.startsWith("apps/e2e/"),
-  );
-  return new Map(folders.map((folder) => [manifestOf(join(root, folder)).name, folder]));
+  const manifests = globSync(["libs/base/package.json", "libs/*/*/package.json", "apps/*/package.json"], { cwd: root });
+  const packages = manifests.map(dirname).map((folder) => ({ folder, ...manifestOf(join(root, folder)) }));
+  return new Map(packages.filter(({ nx }) => !nx?.tags.includes("browser")).map(({ name, folder }) => [name, folder]));
 }
 
 /** A package that is loaded late would otherwise be missed only when a user needs it. */

@@ -143,6 +143,7 @@ export interface Manifest {
   engines?: Record<string, string>;
   dependencies?: Record<string, string>;
   optionalDependencies?: Record<string, string>;
+  nx?: { tags: string[] };
 }
 
 export function manifestOf(folder: string): Manifest {

@@ -11,7 +11,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import { choose, generators, suites } from "./commands.mjs";
 import { ensureInstalled } from "./install.mjs";
 import { longSpecs, meansWholeRun, withoutLongSpecs } from "./long-specs.cjs";
-import { packages, root } from "./packages.mjs";
+import { readPackages, root } from "./packages.mjs";
 
 function run(command, args, options = {}) {
   const result = spawnSync(command, args, { cwd: root, stdio: "inherit", ...options });
@@ -51,7 +51,9 @@ function ensureBuilt({ sourceMaps = false } = {}) {
   const newest = Math.max(newestSource(join(root, "libs")), newestSource(join(root, "apps")));
   if (!existsSync(stamp)) console.error("Building the programs …");
   else if (statSync(stamp).mtimeMs > newest && (!sourceMaps || readFileSync(stamp, "utf8") === "maps")) return;
-  const external = packages.flatMap(([, { npm = [] }]) => npm);
+  const external = readPackages().flatMap(({ dependencies }) =>
+    dependencies.filter((name) => !name.startsWith("@moldau/")),
+  );
   const { buildSync } = createRequire(join(root, "package.json"))("esbuild");
   const read = (name) => JSON.parse(readFileSync(join(root, "tools/build/workspace", name), "utf8"));
   buildSync({

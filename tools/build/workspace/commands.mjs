@@ -1,10 +1,7 @@
 // The programs behind `npm run verify -- NAME` and `npm run generate -- NAME`. `run` is a file and its first arguments.
 
-/** A folder that Jest runs: see tools/support/suites/README.md. It has a brief form, and is an nx target. */
-const suite = (name, about) => {
-  const folder = `tools/verify/${name}`;
-  return { run: ["tools/support/suites/run.ts", folder], folder, about };
-};
+/** A folder that Jest runs: see tools/support/suites/README.md. It has a brief form. */
+const suite = (name, about) => ({ run: ["tools/support/suites/run.ts", `tools/verify/${name}`], about });
 const program = (file, about) => ({ run: [`tools/${file}`], about });
 
 export const suites = {
@@ -100,11 +97,9 @@ export const generators = {
   },
 };
 
-export const byName = (groups) => new Map(Object.values(groups).flatMap(Object.entries));
-
 /** Returns the command of this name. Without a name or with an unknown one, it lists all commands and exits. */
 export function choose(script, groups, name) {
-  const commands = byName(groups);
+  const commands = new Map(Object.values(groups).flatMap(Object.entries));
   if (commands.has(name)) return commands.get(name);
   const wantsList = [undefined, "--help", "-h"].includes(name);
   const print = wantsList ? console.log : console.error;

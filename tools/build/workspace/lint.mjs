@@ -2,15 +2,15 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { ensureInstalled } from "./install.mjs";
-import { packages, root } from "./packages.mjs";
+import { root, taggedWith } from "./packages.mjs";
 
 await ensureInstalled();
 const { require: requireSource } = await import("tsx/cjs/api");
 const { lacksRelease, LAST_RELEASE } = requireSource("../../verify/releases/releases.ts", import.meta.url);
 const bin = (name) => join(root, "node_modules/.bin", name);
-const cores = packages.filter(([, { pure }]) => pure).map(([path]) => path);
+const cores = taggedWith("pure");
 const steps = [
-  ["derived files in step with packages.json", process.execPath, ["tools/build/workspace/sync.mjs", "--check"]],
+  ["one version in all files", process.execPath, ["tools/build/package/copy-version.mjs", "--check"]],
   [
     "the manual in step with the source",
     process.execPath,
@@ -22,11 +22,15 @@ const steps = [
     ["--import", "tsx", "tools/generate/contracts/generate.ts", "--check"],
   ],
   ["cores compile without Node's types", process.execPath, ["tools/build/workspace/tsc.mjs", ...cores]],
-  // The module boundary rule reads nx's project graph from its cache; without a daemon, this command writes it.
-  ["project graph", bin("nx"), ["show", "projects", "--json"], { stdio: ["ignore", "ignore", "inherit"] }],
+  // This command also writes the project graph, which the module boundary rule reads from nx's cache.
+  ["TypeScript references in step with the manifests", bin("nx"), ["sync:check"]],
   ["eslint and module boundaries", bin("eslint"), ["--max-warnings", "0", "libs", "apps", "tools"]],
   ["promises and exhaustive switches", bin("oxlint"), ["--type-aware", "libs", "apps", "tools"]],
-  ["no unused file, export or dependency", bin("knip"), ["--no-progress", "--no-config-hints"]],
+  [
+    "no unused file or export, and no unused or undeclared dependency",
+    bin("knip"),
+    ["--no-progress", "--no-config-hints"],
+  ],
   ["no file imports itself through others", process.execPath, ["tools/build/workspace/import-circles.mjs"]],
   [
     "format",

@@ -1,32 +1,28 @@
-// The packages of the workspace, by path, and their names.
-import { readFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { fileURLToPath } from "node:url";
+// The libraries and apps of the workspace, for the scripts that must run without nx.
+import { globSync, readFileSync } from "node:fs";
+import { join, posix } from "node:path";
 
-export const root = join(dirname(fileURLToPath(import.meta.url)), "../../..");
+export const root = join(import.meta.dirname, "../../..");
 
-/** @type {[path: string, declared: { layer: string, pure?: boolean, imports: string[], npm?: string[] }][]} */
-export const packages = Object.entries(
-  JSON.parse(readFileSync(new URL("packages.json", import.meta.url), "utf8")),
-).filter(([path]) => !path.startsWith("$"));
+const manifestOf = (folder) => JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
 
-/**
- * `raft` for libs/cores/raft, `roles-broker` for libs/roles/broker, `admin-kit` for libs/admin/kit, `app-cli` for apps/cli,
- * `app-sql-e2e` for apps/e2e/sql.
- */
-export function nameOf(path) {
-  const [top, ...rest] = path.split("/");
-  if (top === "apps") return `app-${rest.toReversed().join("-")}`;
-  return rest[0] === "roles" || rest[0] === "connectors" || rest[1] === "kit" ? rest.join("-") : rest.at(-1);
+/** @returns {{ path: string, tags: string[], dependencies: string[] }[]} */
+export function readPackages() {
+  const patterns = manifestOf(".").workspaces.filter((pattern) => !pattern.startsWith("tools/"));
+  const files = globSync(
+    patterns.map((pattern) => `${pattern}/package.json`),
+    { cwd: root },
+  );
+  return files.sort().map((file) => {
+    const path = posix.dirname(file.replaceAll("\\", "/"));
+    const { nx, dependencies = {} } = manifestOf(path);
+    return { path, tags: nx?.tags ?? [], dependencies: Object.keys(dependencies) };
+  });
 }
 
-/** The name in nx: `broker` for apps/broker, `roles-broker` for libs/roles/broker, `tools-chaos` for tools/verify/chaos. */
-export function projectNameOf(path) {
-  const [top, ...rest] = path.split("/");
-  // A suite and its support code can have the same name.
-  if (top === "tools" && rest[0] === "support") return rest.join("-");
-  // apps/sql and apps/connect have the names of libraries.
-  const isTaken = packages.some(([other]) => other.startsWith("libs/") && nameOf(other) === rest[0]);
-  if (top === "libs" || isTaken) return nameOf(path);
-  return top === "apps" ? rest.toReversed().join("-") : `tools-${rest[1]}`;
+/** The folders of the packages that have this tag. */
+export function taggedWith(tag) {
+  return readPackages()
+    .filter(({ tags }) => tags.includes(tag))
+    .map(({ path }) => path);
 }
