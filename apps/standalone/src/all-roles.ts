@@ -1,12 +1,12 @@
 import type { Role } from "@moldau/host";
 import { brokerRole } from "@moldau/roles-broker";
-import { createControllerRole } from "@moldau/roles-controller";
+import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
 import { createGatewayRole } from "@moldau/roles-gateway";
 
 /** All roles, for a process that can be any part of a cluster. */
 export const allRoles: readonly Role[] = [
-  createControllerRole({ loadSql: () => import("@moldau/sql") }),
+  controllerRole,
   brokerRole,
   coordinatorRole,
   createGatewayRole({ loadMirrorAgent: () => import("@moldau/mirror-agent") }),

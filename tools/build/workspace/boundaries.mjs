@@ -24,8 +24,9 @@ const UNREACHABLE = {
   "scope:sdk": ["scope:admin", "scope:services", ...PRODUCTS],
   "scope:admin": ["scope:services", "scope:sql", ...CONNECT],
   "scope:connectors": ["scope:services", "scope:connect"],
-  "scope:cli": ["layer:role"],
-  "scope:gateway": ["storage", "scope:connectors", ...CONNECT],
+  "program:cli": ["layer:role"],
+  "program:role": PRODUCTS,
+  "program:gateway": ["storage"],
 };
 
 export const depConstraints = [

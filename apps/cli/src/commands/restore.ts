@@ -62,7 +62,6 @@ async function run(session: Session, location: string, flags: Flags): Promise<vo
     configs,
     ignoreSchemaIds,
     dryRun,
-    loadSql: () => import("@moldau/sql"),
     ...(await selectionOf(session, flags)),
   };
   const data = await watched(session, "restore", (watcher) => restore(store, { ...options, ...watcher }));

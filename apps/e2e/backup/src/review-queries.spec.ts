@@ -44,7 +44,7 @@ it("pauses a query and its readers once, and rebuilds them in order", async () =
       yield* records;
     },
   };
-  const run = () => reviewWorkloads(cluster, () => import("@moldau/sql"));
+  const run = () => reviewWorkloads(cluster);
   const { workloads, rebuilds, appends } = await run();
   expect(workloads.map(({ isStopped }) => isStopped)).toEqual([true, true, false]);
   expect(rebuilds[0]!.script).toMatch(

@@ -143,7 +143,15 @@ it("serves PostgreSQL's clients with TLS, the cluster's users and their ACLs", a
 
 it("requires authentication, except for probes", async () => {
   const anonymous = new SqlCaller(servers[1]!.url, { ca });
-  const lines = ["GET /info", "GET /graph", "GET /status", "POST /ksql", "POST /query", "POST /inserts-stream"];
+  const lines = [
+    "GET /info",
+    "GET /graph",
+    "GET /status",
+    "POST /ksql",
+    "POST /query",
+    "POST /inserts-stream",
+    "POST /statements/parse",
+  ];
   for (const line of lines) expect([line, (await anonymous.request(line, {})).status]).toEqual([line, 401]);
   expect((await as("stranger").send("SHOW STREAMS;")).status).toBe(401);
   expect((await anonymous.request("GET /healthcheck")).status).toBe(200);

@@ -66,7 +66,7 @@ export async function bucketCommand([name, ...args]: readonly string[]): Promise
   }
   if (isCheck) return check(config, name, given);
   const { lastRestoreIn, previewOf, reportText } = await import("@moldau/cluster-bucket");
-  const report = await (name === "preview" ? previewOf(config, () => import("@moldau/sql")) : lastRestoreIn(config));
+  const report = await (name === "preview" ? previewOf(config) : lastRestoreIn(config));
   if (!report) {
     throw new UsageError("the bucket has no finished restore; moldau bucket preview shows what one would bring back");
   }

@@ -36,7 +36,6 @@ import { BucketError } from "@moldau/restore";
 import type { Logger, Metrics } from "@moldau/telemetry";
 import { MANIFESTS_PREFIX } from "@moldau/tiering";
 import { sleep } from "@moldau/timers";
-import type { LoadSql } from "@moldau/workloads";
 import { nameOf, type Owner } from "./owner";
 import { findOwner } from "./repair/find-owner";
 import { sendHeartbeats } from "./restore/liveness";
@@ -59,7 +58,6 @@ export interface KeptController extends MetadataWriter {
 }
 
 export interface BucketKeeperOptions {
-  readonly loadSql?: LoadSql | undefined;
   readonly store: ObjectStore;
   readonly settings: BucketSettings;
   /** What the bucket had when the process started. Comparing with it needs no request, so it delays no failover. */
@@ -264,7 +262,7 @@ export class BucketKeeper {
   }
 
   private async begin(claimId: string, signal: AbortSignal): Promise<void> {
-    const { store, settings, loadSql, controller, clock, log } = this.options;
+    const { store, settings, controller, clock, log } = this.options;
     if (!settings.restores && !isRestoring(controller.image())) return this.requireUnused(signal);
     log.info(`restoring the cluster from ${store.location}`);
     const cluster = {
@@ -273,7 +271,7 @@ export class BucketKeeper {
       image: () => controller.image(),
       write: (records: readonly MetadataRecord[]) => (signal.throwIfAborted(), controller.write(records)),
     };
-    const report = await restore(cluster, { store, settings, loadSql, nowMs: () => clock.nowMs(), signal });
+    const report = await restore(cluster, { store, settings, nowMs: () => clock.nowMs(), signal });
     const { restored, formerClusterId, topics, users, acls, brokers } = report;
     for (const note of report.notes) log.warn(note);
     log.info(

@@ -11,4 +11,3 @@ export { rebuildIndex } from "./repair/rebuild-index";
 export { extendManifest, rebuildManifest, segmentsOf } from "./repair/rebuild-manifest";
 export { readTail, readTailChunk } from "./repair/tail";
 export type { Finding } from "./repair/finding";
-export type { LoadSql } from "@moldau/workloads";

@@ -4,7 +4,6 @@
 import type { Config } from "@moldau/config";
 import { type ObjectStore, ObjectStoreError } from "@moldau/object-store";
 import { BucketError } from "@moldau/restore";
-import type { LoadSql } from "@moldau/workloads";
 import { openBucket } from "./open-bucket";
 import { readOwner } from "./owner";
 import { readReport, type RestoreReport } from "./restore/report";
@@ -12,15 +11,14 @@ import { previewRestore } from "./restore/restore";
 import { bucketSettingsOf } from "./settings";
 
 /**
- * Reports what a restore from the bucket would bring back, without changing anything. `loadSql` loads the SQL engine, which is
- * needed to check the restored queries.
+ * Reports what a restore from the bucket would bring back, without changing anything.
  * @throws BucketError
  */
-export function previewOf(config: Config, loadSql?: LoadSql): Promise<RestoreReport> {
+export function previewOf(config: Config): Promise<RestoreReport> {
   // A restore has a note if the new cluster has ACLs but no authorizer. This configuration need not be that of the new cluster,
   // so the preview assumes an authorizer, which omits the note.
   const settings = { ...bucketSettingsOf(config), hasAuthorizer: true };
-  return withBucket(config, (store) => previewRestore({ store, settings, loadSql, nowMs: () => Date.now() }));
+  return withBucket(config, (store) => previewRestore({ store, settings, nowMs: () => Date.now() }));
 }
 
 /**

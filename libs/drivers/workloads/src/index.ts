@@ -16,5 +16,5 @@ export {
   type TextRecord,
   type Workload,
 } from "@moldau/health";
-export { type LoadSql, type RestoredCluster, reviewWorkloads, textRecordOf } from "./review";
+export { type RestoredCluster, reviewWorkloads, textRecordOf } from "./review";
 export { secretsOfRecord } from "./record-secrets";

@@ -1,28 +1,19 @@
 // Reviews the workloads (queries and connectors) of a restored cluster: supplies the records that `reviewRestore` requests.
-import {
-  type Findings,
-  type RestoredContents,
-  type RestoredQueries,
-  reviewRestore,
-  type TextRecord,
-} from "@moldau/health";
+import { type Findings, type RestoredContents, reviewRestore, type TextRecord } from "@moldau/health";
+import { readRestoredQueries } from "@moldau/sql-catalog";
 
 export interface RestoredCluster extends RestoredContents {
   /** The committed records of a compacted topic, partition by partition. */
   read(topic: string): AsyncIterable<TextRecord>;
 }
 
-/** An app supplies the reader of SQL's command topic, so that no role depends on SQL. A string tells why it failed. */
-export type LoadSql = () => Promise<{ readRestoredQueries(records: readonly TextRecord[]): RestoredQueries | string }>;
-
 /** This function only reads. The restore must write the findings' records and markers before any service can use the topics. */
-export async function reviewWorkloads(cluster: RestoredCluster, loadSql?: LoadSql): Promise<Findings> {
+export async function reviewWorkloads(cluster: RestoredCluster): Promise<Findings> {
   const review = reviewRestore(cluster);
   for (;;) {
     const { done, value: read } = review.next();
     if (done) return read;
-    if (read.kind === "queries")
-      read.receive((await loadSql?.())?.readRestoredQueries(read.records) ?? "cannot be read by this program");
+    if (read.kind === "queries") read.receive(readRestoredQueries(read.records));
     else for await (const record of cluster.read(read.topic)) if (read.visit(record) === "stop") break;
   }
 }

@@ -1,6 +1,6 @@
 // Connects the controller to the bucket of tiered storage, where it keeps the cluster's state and from which it restores a cluster.
 import { randomUuid } from "@moldau/base";
-import type { BucketKeeper, LoadSql, openBucket } from "@moldau/cluster-bucket";
+import type { BucketKeeper, openBucket } from "@moldau/cluster-bucket";
 import { ConfigError } from "@moldau/config";
 import { checkCopiedDisks, markOriginalDisks, type RoleContext } from "@moldau/host";
 import { historyRecords, type MetadataRecord } from "@moldau/metadata";
@@ -8,8 +8,6 @@ import { type ControllerQueue, isTemporaryFailure } from "./metadata/controller-
 import type { MetadataLog } from "./metadata/metadata-log";
 
 export interface BucketOptions {
-  /** Loads the SQL engine. Without it, a restore checks SQL queries as if they were streams applications. */
-  readonly loadSql?: LoadSql;
   /** The simulation replaces the store. */
   openStore?(this: void, context: RoleContext<"controller">): ReturnType<typeof openBucket>;
 }
@@ -29,7 +27,7 @@ export interface BucketParts {
  */
 export async function prepareBucket(
   context: RoleContext<"controller">,
-  { openStore, loadSql, directory }: BucketOptions & { directory: string },
+  { openStore, directory }: BucketOptions & { directory: string },
 ): Promise<((parts: BucketParts) => BucketKeeper) | undefined> {
   const { config, clock, disk, random, telemetry } = context;
   if (!config.boolean("remote.log.storage.system.enable")) {
@@ -50,7 +48,6 @@ export async function prepareBucket(
       store,
       settings: bucketSettingsOf(config),
       ownerAtStart,
-      loadSql,
       sweepIntervalMs: config.number("moldau.remote.storage.sweep.interval.ms"),
       clock,
       random,

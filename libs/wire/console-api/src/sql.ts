@@ -17,6 +17,33 @@ export interface TextRange {
   end: number;
 }
 
+/** The length limit of a script. Unit: characters. */
+export const CONSOLE_SCRIPT_LENGTH_MAX = 100_000;
+
+export interface ParsedStatement {
+  at: TextRange;
+  /** The statement, with the values of its variables. */
+  ksql: string;
+  /** The kind of its syntax tree, such as `query` or `show`. */
+  kind: string;
+  /** Set for SET, UNSET, DEFINE and UNDEFINE. A variable's name is in upper case. */
+  setting?: { name: string; value?: string };
+  /** Set for SELECT and PRINT. */
+  isPush?: boolean;
+}
+
+/** The SQL server's response to `POST /statements/parse`. The statements end before the first error. */
+export interface ParsedScript {
+  statements: ParsedStatement[];
+  /** `ksql` is the statement that `position` refers to. */
+  error?: {
+    at: TextRange;
+    ksql: string;
+    message: string;
+    position?: { line: number; column: number; excerpt: string };
+  };
+}
+
 export interface ResultColumn {
   name: string;
   /** Absent in a listing. */

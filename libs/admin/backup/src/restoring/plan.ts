@@ -1,7 +1,6 @@
 // Decides what a restore writes, and finds the reasons against it before anything is written.
 import { hasCode, KafkaError } from "@moldau/base";
 import type { Admin, ClientOptions } from "@moldau/client";
-import type { LoadSql } from "@moldau/workloads";
 import { BackupError, some, unless } from "../backup-error";
 import { AS_RESTORE } from "../configs";
 import { deniesByDefault } from "../default-access";
@@ -28,7 +27,6 @@ export interface RestoreOptions extends Selection, Watcher {
   ignoreSchemaIds?: boolean;
   /** Only checks whether the restore would be rejected. */
   dryRun?: boolean;
-  loadSql?: LoadSql;
 }
 
 /**

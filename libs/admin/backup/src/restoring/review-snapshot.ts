@@ -92,13 +92,10 @@ export async function reviewSnapshot(
   const saved = snapshot.topics
     .map(({ name }) => name)
     .filter((name) => planned.has(name) || !name.endsWith(STOPPED_BY_RESTORE));
-  return reviewWorkloads(
-    {
-      topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
-      groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
-      read: (name) => textRecordsOf({ stored, unseal }, planned.get(name)!, options),
-      records: snapshot.workloads ?? [],
-    },
-    options.loadSql,
-  );
+  return reviewWorkloads({
+    topics: new Map([...saved, ...liveTopics].map((name) => [name, topicOf(name)])),
+    groups: new Map(plan.groups.map((group) => [group.groupId, groupOf(group)])),
+    read: (name) => textRecordsOf({ stored, unseal }, planned.get(name)!, options),
+    records: snapshot.workloads ?? [],
+  });
 }

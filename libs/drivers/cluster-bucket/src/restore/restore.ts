@@ -22,7 +22,7 @@ import {
 } from "@moldau/metadata";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { BucketError, lostEndFinder, restoredMetadata } from "@moldau/restore";
-import { type LoadSql, noteOf } from "@moldau/workloads";
+import { noteOf } from "@moldau/workloads";
 import { isSameClaim, type Owner, swapOwner } from "../owner";
 import { type BucketSettings, ENCRYPTION_KEY, OVERLAY_KEY } from "../settings";
 import { closePartitions } from "./close-partitions";
@@ -37,7 +37,6 @@ import { type MetadataWriter, writeMetadata } from "./write-metadata";
 export interface RestoreOptions extends CallOptions {
   readonly store: ObjectStore;
   readonly settings: BucketSettings;
-  readonly loadSql?: LoadSql | undefined;
   nowMs(): number;
 }
 
@@ -147,7 +146,7 @@ async function planRestore(
   const closing = { store, generation, hasOverlay: settings.hasOverlay, nowMs: options.nowMs(), signal };
   const reports = await readProgress(store, { generation: former.stored.owner.state!.generation, signal });
   const { byTopic, groups, cutOffsets } = await closePartitions(image, closing, lostEndFinder(reports));
-  const findings = await settleWorkloads(image, { byTopic, reports }, closing, options.loadSql);
+  const findings = await settleWorkloads(image, { byTopic, reports }, closing);
   const { records, brokers, notes } = restoredMetadata(image, {
     brokers: settings.brokers,
     isReadOnly: settings.hasOverlay,

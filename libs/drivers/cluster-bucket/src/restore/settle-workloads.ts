@@ -12,7 +12,7 @@ import {
   withRecords,
 } from "@moldau/restore";
 import type { ProgressReport } from "@moldau/tiering";
-import { type Findings, type LoadSql, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
+import { type Findings, reviewWorkloads, type TextRecord, textRecordOf } from "@moldau/workloads";
 import { unsealBatches } from "../sealed-batches";
 import type { ClosedPartitions, ClosingOptions } from "./close-partitions";
 import { committedRecords } from "./committed-records";
@@ -27,7 +27,6 @@ export async function settleWorkloads(
   image: MetadataImage,
   former: Pick<ClosedPartitions, "byTopic"> & { reports: readonly ProgressReport[] },
   { store, signal, generation, nowMs }: ClosingOptions,
-  loadSql: LoadSql | undefined,
 ): Promise<Findings> {
   const unreadable = new Map<string, string>();
 
@@ -61,7 +60,7 @@ export async function settleWorkloads(
   }
 
   const cluster = { read, records: workloadsOf(image), ...compareWithProgress(image, former) };
-  const findings = await reviewWorkloads(cluster, loadSql);
+  const findings = await reviewWorkloads(cluster);
   // A restore may have only a part of a transaction that wrote to several partitions, so the report warns about topics with
   // transactions. State topics are left out, because the review above has covered them.
   const stateTopics = new Set(cluster.records.flatMap((each) => each.stateTopics));

@@ -1,4 +1,5 @@
 import type { QueryRow, QueryTopic } from "@moldau/console-api";
+import { quoteName } from "@moldau/sql-catalog";
 import type { UserContext } from "../access/user-context";
 import { type Readers, sortedPageOf } from "../pages/page";
 import { textsOf } from "../pages/row-texts";
@@ -16,10 +17,9 @@ const NAMES_MAX = 10_000;
 
 export const sqlReads: Readers<"sql-catalog" | "queries"> = {
   async "sql-catalog"(_, ctx) {
-    const [{ sources, queries }, [{ topics }, { functions }], { quoteName, quoteTopic }] = await Promise.all([
+    const [{ sources, queries }, [{ topics }, { functions }]] = await Promise.all([
       graphOf(ctx),
       ctx.sql.json<Listings>("/ksql", { body: { ksql: "SHOW TOPICS; SHOW FUNCTIONS;" } }),
-      import("./names.js"),
     ]);
     const declared = sources.map(({ name, kind, columns }) => ({
       name: quoteName(name),
@@ -57,6 +57,11 @@ export const sqlReads: Readers<"sql-catalog" | "queries"> = {
 
 function graphOf({ sql }: UserContext): Promise<Graph> {
   return sql.json<Graph>("/graph");
+}
+
+/** The case of a topic's name does not matter in FROM, so only other characters and reserved words need quotes. */
+function quoteTopic(topic: string): string {
+  return quoteName(topic.toUpperCase()) === topic.toUpperCase() ? topic : quoteName(topic);
 }
 
 function kindOf(kind: "STREAM" | "TABLE"): QueryTopic["kind"] {

@@ -1,13 +1,14 @@
 // The rows of SELECT and PRINT.
 import { RESULT_ROWS_MAX, type ResultColumn } from "@moldau/console-api";
 import { isObject, type Json, type JsonObject, parseJson, printJson } from "@moldau/schema-language";
-import { tokensOf } from "@moldau/sql";
 import type { ServiceClient } from "../service-client";
 import type { EventStream } from "./event-stream";
 
 const DELIMITED = "application/vnd.ksqlapi.delimited.v1";
 const CELL_LENGTH_MAX = 2_000;
-const NESTING: Partial<Record<string, number>> = { "<": 1, "(": 1, ">": -1, ")": -1 };
+const NESTING = new Map(Object.entries({ "<": 1, "(": 1, ">": -1, ")": -1 }));
+/** A quoted name, a string, a word, or any other character. */
+const TOKEN = /`(?:[^`]|``)*`|'[^']*'|[\w@]+|\S/g;
 
 export interface ScriptRun {
   sql: ServiceClient;
@@ -75,14 +76,15 @@ function columnsOf(schema: string): ResultColumn[] {
   const columns: Required<ResultColumn>[] = [];
   let depth = 0;
   let typeStart: number | undefined;
-  for (const { kind, value, end } of tokensOf(schema)) {
+  for (const { 0: token, index } of schema.matchAll(TOKEN)) {
+    const end = index + token.length;
     if (typeStart === undefined) {
-      if (kind !== "end") columns.push({ name: value, type: "" });
+      columns.push({ name: token.startsWith("`") ? token.slice(1, -1).replaceAll("``", "`") : token, type: "" });
       typeStart = end;
-    } else if (kind === "symbol" && value === "," && depth === 0) {
+    } else if (token === "," && depth === 0) {
       typeStart = undefined;
     } else {
-      if (kind === "symbol") depth += NESTING[value] ?? 0;
+      depth += NESTING.get(token) ?? 0;
       columns.at(-1)!.type = schema.slice(typeStart, end).trim();
     }
   }

@@ -1,28 +1,13 @@
 // Runs the statements of a script one after another. The server has no sessions, and separate routes for queries.
-import type { ScriptEvent, ScriptRequest, TextRange } from "@moldau/console-api";
-import {
-  type ErrorPosition,
-  parseStatement,
-  splitScript,
-  SqlError,
-  type Statement,
-  substituteVariables,
-  tokensOf,
-} from "@moldau/sql";
+import type { ParsedScript, ParsedStatement, ScriptEvent, ScriptRequest } from "@moldau/console-api";
 import { ServiceError } from "../service-client";
 import { type Entity, eventsOf } from "./entities";
 import { type ScriptRun, streamQuery } from "./query-rows";
 
-interface Step {
-  at: TextRange;
-  /** The statement, with the values of its variables. */
-  ksql: string;
-  statement: Statement;
-  variables: Record<string, string>;
-}
+type Failure = NonNullable<ParsedScript["error"]>;
 
 /** The statements that a read-only console may run. */
-const READS: readonly Statement["kind"][] = [
+const READS: readonly string[] = [
   "query",
   "print",
   "show",
@@ -46,18 +31,12 @@ export async function runScript(
   run: ScriptRun,
   whyReadOnly?: string,
 ): Promise<ScriptEvent> {
-  let current: { at: TextRange; ksql: string } | undefined;
+  let current: ParsedStatement | undefined;
   try {
-    const variables = new Map<string, string>();
-    const steps = rangesOf(script).map((at): Step => {
-      current = { at, ksql: script.slice(at.start, at.end) };
-      current.ksql = substituteVariables(current.ksql, variables);
-      const statement = parseStatement(current.ksql);
-      if (whyReadOnly !== undefined && !READS.includes(statement.kind)) throw new Error(whyReadOnly);
-      if (statement.kind === "define") variables.set(statement.name.text.toUpperCase(), statement.value);
-      if (statement.kind === "undefine") variables.delete(statement.name.text.toUpperCase());
-      return { ...current, statement, variables: statement.kind === "show" ? Object.fromEntries(variables) : {} };
-    });
+    const { statements: steps, error } = await parse(script, run);
+    if (whyReadOnly !== undefined && steps.some(({ kind }) => !READS.includes(kind)))
+      return { type: "error", text: whyReadOnly };
+    if (error) return errorEventOf(error, script);
     if (steps.length === 0) return { type: "error", text: "There is no statement to run." };
     const session = new ScriptSession(run, offsetReset);
     for (const step of steps) {
@@ -68,13 +47,25 @@ export async function runScript(
     }
     return { type: "end" };
   } catch (error) {
-    return errorEventOf(error as Error, script, current);
+    const { message } = error as Error;
+    const { position }: Partial<Failure> = error instanceof ServiceError ? error.body : {};
+    return current ? errorEventOf({ ...current, message, position }, script) : { type: "error", text: message };
+  }
+}
+
+async function parse(script: string, { sql, signal }: ScriptRun): Promise<ParsedScript> {
+  try {
+    return await sql.json<ParsedScript>("/statements/parse", { body: { script }, signal });
+  } catch (error) {
+    if (!(error instanceof ServiceError) || error.status !== 404) throw error;
+    throw new Error("The SQL server is older than this console. Upgrade it, or use moldau sql.", { cause: error });
   }
 }
 
 /** What a statement passes on to the later ones. */
 class ScriptSession {
   private readonly properties = new Map<string, string>();
+  private readonly variables = new Map<string, string>();
   private readonly warnings = new Set<string>();
   /** Makes any server wait until it has applied this script's last command. */
   private commandSequenceNumber: number | undefined;
@@ -85,31 +76,29 @@ class ScriptSession {
     private readonly offsetReset: string,
   ) {}
 
-  async run({ at, ksql, statement, variables }: Step): Promise<void> {
-    const { parts, properties, commandSequenceNumber } = this;
+  async run({ at, ksql, kind, setting, isPush }: ParsedStatement): Promise<void> {
+    const { parts, properties, variables, commandSequenceNumber } = this;
     const { sql, events, signal } = parts;
-    if (statement.kind === "define" || statement.kind === "undefine") return;
-    if (statement.kind === "unset") return void properties.delete(statement.name.text);
-    const start = statement.kind === "query" && { "auto.offset.reset": this.offsetReset };
+    if (kind === "define") return void variables.set(setting!.name, setting!.value!);
+    if (kind === "undefine") return void variables.delete(setting!.name);
+    if (kind === "unset") return void properties.delete(setting!.name);
+    const start = kind === "query" && { "auto.offset.reset": this.offsetReset };
     const streamsProperties = { ...start, ...Object.fromEntries(properties) };
     const body = {
       ksql: ksql.replace(/;?$/, ";"),
       streamsProperties,
-      sessionVariables: variables,
+      sessionVariables: kind === "show" ? Object.fromEntries(variables) : {},
       commandSequenceNumber,
     };
-    if (statement.kind === "set") {
+    if (kind === "set") {
       // The server checks the property.
       await sql.json("/ksql", { body, signal });
-      return void properties.set(statement.name.text, statement.value);
+      return void properties.set(setting!.name, setting!.value!);
     }
     events.send({ type: "statement", at });
-    if (statement.kind === "query" || statement.kind === "print") {
-      const isPush = statement.kind === "print" || statement.emit !== undefined;
-      return streamQuery({ body, isPush, warn: (text) => this.warn(text) }, parts);
-    }
+    if (isPush !== undefined) return streamQuery({ body, isPush, warn: (text) => this.warn(text) }, parts);
     const entities = await sql.json<Entity[]>("/ksql", { body, signal });
-    if (statement.kind === "insertValues") events.send({ type: "message", text: "Inserted one row." });
+    if (kind === "insertValues") events.send({ type: "message", text: "Inserted one row." });
     for (const entity of entities) {
       this.commandSequenceNumber = entity.commandSequenceNumber ?? this.commandSequenceNumber;
       for (const { message } of entity.warnings ?? []) this.warn(message);
@@ -124,27 +113,10 @@ class ScriptSession {
   }
 }
 
-/** The range of each statement in the script, without the comments and semicolons before it. */
-function rangesOf(script: string): TextRange[] {
-  let end = 0;
-  return splitScript(script).map(({ text }) => {
-    let start = end;
-    for (const token of tokensOf(script.slice(end))) {
-      start = end + token.start;
-      if (script[start] !== ";") break;
-    }
-    end = start + text.length;
-    return { start, end };
-  });
-}
-
 /** Turns a position in a statement into a range of the script. The page shows the position and the excerpt itself. */
-function errorEventOf(error: Error, script: string, failed?: { at: TextRange; ksql: string }): ScriptEvent {
-  const body = error instanceof ServiceError ? error.body : {};
-  const { position }: { position?: ErrorPosition | undefined } = error instanceof SqlError ? error : body;
-  if (failed === undefined || !position) return { type: "error", text: error.message };
-  const { at, ksql } = failed;
-  const text = error.message.replace(/^line \d+:\d+: /, "").replace(`\n${position.excerpt}`, "");
+function errorEventOf({ at, ksql, message, position }: Failure, script: string): ScriptEvent {
+  if (!position) return { type: "error", text: message };
+  const text = message.replace(/^line \d+:\d+: /, "").replace(`\n${position.excerpt}`, "");
   // After variables were substituted, the position no longer matches the script, so the whole statement is marked.
   if (ksql !== script.slice(at.start, at.end)) return { type: "error", text, at };
   const linesBefore = ksql.split("\n").slice(0, position.line - 1);

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import { RESULT_ROWS_MAX, type ScriptEvent } from "@moldau/console-api";
+import { type ParsedScript, type ParsedStatement, RESULT_ROWS_MAX, type ScriptEvent } from "@moldau/console-api";
 import { permutationsOf } from "@moldau/e2e-support";
 import { ServiceClient } from "../service-client";
 import { Scripts } from "./scripts";
@@ -12,6 +12,9 @@ const servers: Server[] = [];
 const requests: { path: string | undefined; authorization: string | undefined; body: unknown }[] = [];
 let respond: (response: ServerResponse, path: string | undefined) => void;
 let url: string;
+/** The response of the server's parser. Undefined for a server without that route. */
+let parsed: ParsedScript | undefined;
+let whyCannotRun: string | undefined;
 
 async function serve(handle: (request: IncomingMessage, response: ServerResponse) => Promise<void>): Promise<string> {
   const server = createServer((request, response) => void handle(request, response)).listen(0, "127.0.0.1");
@@ -22,6 +25,8 @@ async function serve(handle: (request: IncomingMessage, response: ServerResponse
 
 beforeAll(async () => {
   const sqlUrl = await serve(async (request, response) => {
+    if (request.url === "/prefix/statements/parse")
+      return void response.writeHead(parsed ? 200 : 404).end(JSON.stringify(parsed ?? { message: "Not Found" }));
     requests.push({ path: request.url, authorization: request.headers.authorization, body: await json(request) });
     respond(response, request.url);
   });
@@ -34,10 +39,18 @@ beforeAll(async () => {
   });
   const scripts = new Scripts();
   url = await serve(async (request, response) =>
-    scripts.stream({ ctx: { sql }, input: await json(request), response, confirmSession: () => Promise.resolve() }),
+    scripts.stream({
+      ctx: { sql, whyCannotRun },
+      input: await json(request),
+      response,
+      confirmSession: () => Promise.resolve(),
+    }),
   );
 });
-beforeEach(() => void requests.splice(0));
+beforeEach(() => {
+  requests.splice(0);
+  whyCannotRun = undefined;
+});
 afterAll(() => servers.forEach((server) => server.close().closeAllConnections()));
 
 const start = (script: string, signal?: AbortSignal) =>
@@ -48,6 +61,22 @@ async function run(script: string): Promise<ScriptEvent[]> {
   return lines.map((line) => JSON.parse(line) as ScriptEvent).filter(({ type }) => type !== "heartbeat");
 }
 
+const statement = (ksql: string, kind: string, more?: Partial<ParsedStatement>): ParsedStatement => ({
+  at: { start: 0, end: ksql.length },
+  ksql,
+  kind,
+  ...more,
+});
+const PULL = statement("SELECT * FROM s", "query", { isPush: false });
+const PUSH = statement("SELECT * FROM s EMIT CHANGES;", "query", { isPush: true });
+const DROP = statement("DROP STREAM s;", "drop");
+const SHOW = statement("SHOW VARIABLES;", "show");
+
+function runParsed(...statements: ParsedStatement[]): Promise<ScriptEvent[]> {
+  parsed = { statements };
+  return run(statements.map(({ ksql }) => ksql).join(" "));
+}
+
 const header = (schema: string) => `${JSON.stringify({ header: { schema } })}\n`;
 const rowsOf = (events: ScriptEvent[]) => events.flatMap((event) => (event.type === "rows" ? event.rows : []));
 
@@ -55,13 +84,21 @@ it("passes the user's credentials, properties, variables and the last command on
   const status = { "@type": "currentStatus", commandSequenceNumber: 7, commandStatus: { message: "Dropped." } };
   respond = (response, path) =>
     void response.end(path === "/prefix/ksql" ? JSON.stringify([status]) : header("`A` INT"));
-  const events = await run("SET 'auto.offset.reset' = 'earliest'; DEFINE s = 'b'; DROP STREAM a; SELECT * FROM ${s}");
+  const events = await runParsed(
+    statement("SET 'auto.offset.reset' = 'earliest';", "set", {
+      setting: { name: "auto.offset.reset", value: "earliest" },
+    }),
+    statement("DEFINE s = 'b';", "define", { setting: { name: "S", value: "b" } }),
+    SHOW,
+    PULL,
+  );
   expect(events.map(({ type }) => type)).toEqual(["statement", "message", "statement", "columns", "end"]);
+  expect(requests.at(-2)).toMatchObject({ body: { sessionVariables: { S: "b" } } });
   expect(requests.at(-1)).toMatchObject({
     path: "/prefix/query",
     authorization: "Bearer a",
     body: {
-      ksql: "SELECT * FROM b;",
+      ksql: "SELECT * FROM s;",
       streamsProperties: { "auto.offset.reset": "earliest" },
       commandSequenceNumber: 7,
     },
@@ -69,10 +106,28 @@ it("passes the user's credentials, properties, variables and the last command on
 });
 
 it("runs nothing if a statement has a syntax error, and marks the word", async () => {
-  const script = "DROP STREAM a;; -- SHOW STRAMS;\r\n/* SHOW STRAMS; */ SHOW\r\n STRAMS;";
+  const ksql = "SHOW\r\n STRAMS;";
+  const script = `${DROP.ksql} ${ksql}`;
+  const position = { line: 2, column: 2, excerpt: " STRAMS;\n ^^^^^^" };
+  const message = `line 2:2: Syntax error.\n${position.excerpt}`;
+  parsed = {
+    statements: [DROP],
+    error: { at: { start: DROP.ksql.length + 1, end: script.length }, ksql, message, position },
+  };
   const at = { start: script.length - 7, end: script.length - 1 };
-  expect(await run(script)).toEqual([{ type: "error", text: expect.not.stringContaining("^") as string, at }]);
+  expect(await run(script)).toEqual([{ type: "error", text: "Syntax error.", at }]);
   expect(requests).toEqual([]);
+});
+
+it("runs nothing in a read-only console if a statement changes something", async () => {
+  whyCannotRun = "this console is read-only";
+  expect(await runParsed(SHOW, DROP)).toEqual([{ type: "error", text: whyCannotRun }]);
+  expect(requests).toEqual([]);
+});
+
+it("names the remedy if the server cannot parse scripts", async () => {
+  parsed = undefined;
+  expect(await run(SHOW.ksql)).toEqual([{ type: "error", text: expect.stringContaining("Upgrade it") as string }]);
 });
 
 it("keeps all digits, and identifies the rows of a changing table by their key", async () => {
@@ -85,7 +140,7 @@ it("keeps all digits, and identifies the rows of a changing table by their key",
     );
     response.end('{"errorMessage":{"message":"The topic was deleted."}}\n');
   };
-  const events = await run("SELECT * FROM t EMIT CHANGES;");
+  const events = await runParsed(PUSH);
   expect(events[1]).toEqual({
     type: "columns",
     kind: "table",
@@ -104,9 +159,9 @@ it("keeps all digits, and identifies the rows of a changing table by their key",
 it("ends a long pull query with a warning, and sends only the last rows of a fast push query", async () => {
   const rows = Array.from({ length: 2_000 }, (_, i) => `{"row":{"columns":[${i}]}}\n`);
   respond = (response) => void response.end(header("`A` INT") + rows.join(""));
-  const pulled = await run("SELECT * FROM s;");
+  const pulled = await runParsed(PULL);
   expect([rowsOf(pulled).length, pulled.at(-2)!.type]).toEqual([RESULT_ROWS_MAX, "warning"]);
-  const pushed = (await run("SELECT * FROM s EMIT CHANGES;")).filter((event) => event.type === "rows");
+  const pushed = (await runParsed(PUSH)).filter((event) => event.type === "rows");
   expect(pushed.reduce((sum, { count }) => sum + count, 0)).toBe(rows.length);
   expect(Math.max(...pushed.map(({ rows }) => rows.length))).toBe(RESULT_ROWS_MAX);
   expect(rowsOf(pushed).at(-1)!.cells).toEqual(["1999"]);
@@ -121,7 +176,7 @@ it("passes on the parts of a live query's response in every order, up to an erro
   };
   for (const order of permutationsOf(Object.keys(lines) as (keyof typeof lines)[])) {
     respond = (response) => void response.end(order.map((name) => lines[name]).join(""));
-    const events = await run("SELECT * FROM s EMIT CHANGES;");
+    const events = await runParsed(PUSH);
     expect(events.map(({ type }) => type)).toEqual(["statement", ...order.slice(0, order.indexOf("error") + 1)]);
     expect(events.at(-1)).toEqual({ type: "error", text: "The topic was deleted." });
   }
@@ -135,7 +190,8 @@ it("closes the query and skips the rest of the script when the browser has gone"
       browser.abort();
     };
   });
-  await start("SELECT * FROM s EMIT CHANGES; DROP STREAM s;", browser.signal).catch(() => undefined);
+  parsed = { statements: [PUSH, DROP] };
+  await start(`${PUSH.ksql} ${DROP.ksql}`, browser.signal).catch(() => undefined);
   await closed;
   expect(requests.map(({ path }) => path)).toEqual(["/prefix/query"]);
 });
@@ -146,7 +202,7 @@ it.each([
   [200, "<html>", "not JSON; check KEY"],
 ])("explains a response with status %i and the body %j", async (status, body, expected) => {
   respond = (response) => void response.writeHead(status).end(body);
-  expect((await run("SHOW STREAMS;")).at(-1)).toEqual({
+  expect((await runParsed(SHOW)).at(-1)).toEqual({
     type: "error",
     text: expect.stringContaining(expected) as string,
   });

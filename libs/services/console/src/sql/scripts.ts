@@ -1,16 +1,17 @@
 import type { ServerResponse } from "node:http";
+import { CONSOLE_SCRIPT_LENGTH_MAX } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
 import { stringEnum, Type } from "@moldau/validation";
 import type { UserContext } from "../access/user-context";
 import { EventStream } from "./event-stream";
+import { runScript } from "./run-script";
 
 /** The limit for running scripts is well below the admin port's 64 connections. */
 const SCRIPTS_MAX = 16;
-const SCRIPT_LENGTH_MAX = 100_000;
 const HEARTBEAT_MS = 5_000;
 
 const scriptInput = Type.Object({
-  script: Type.String({ maxLength: SCRIPT_LENGTH_MAX }),
+  script: Type.String({ maxLength: CONSOLE_SCRIPT_LENGTH_MAX }),
   offsetReset: stringEnum(["earliest", "latest"]),
 });
 
@@ -29,8 +30,6 @@ export class Scripts {
   /** Responds with lines of `ScriptEvent`. */
   async stream({ ctx, input, response, confirmSession }: ScriptCall): Promise<void> {
     const request = validateInput(scriptInput, input);
-    // The other pages do not need the parser.
-    const { runScript } = await import("./run-script.js");
     if (this.running.size >= SCRIPTS_MAX)
       throw new HttpError(429, `${SCRIPTS_MAX} scripts are running in this console; try again when one has ended`);
     if (response.destroyed) return;

@@ -25,7 +25,7 @@ export async function reviewFailover(session: Session, history: OffsetHistory): 
   const isSealing = topicsOfMirror(local.image, name).some(({ mirrored }) => mirrored.state === "sealing");
   if (isSealing && timestamp < mirror.endedMs! + SEAL_WAIT_MS) return;
   const cluster = { ...(await describeFailedOver(session, history)), isTakeover: true };
-  const review = (isRehearsal: boolean) => reviewWorkloads({ ...cluster, isRehearsal }, () => import("@moldau/sql"));
+  const review = (isRehearsal: boolean) => reviewWorkloads({ ...cluster, isRehearsal });
   const ofLoss = await review(false);
   const startsConnectors = ofLoss.workloads.some(({ kind, isStopped }) => kind === "connector" && !isStopped);
   const isRehearsal = startsConnectors && (await responds(session));

@@ -1,5 +1,6 @@
 // POST /ksql, the routes that are shorthands for statements, and those that examine statements without running them.
 import { setImmediate as nextIteration } from "node:timers/promises";
+import { CONSOLE_SCRIPT_LENGTH_MAX } from "@moldau/console-api";
 import {
   auditChange,
   BodyBudget,
@@ -22,6 +23,7 @@ import { listDefinitions, parseDefinitions } from "../definitions/definitions";
 import { previewDefinitions } from "../definitions/preview-definitions";
 import type { SqlNode } from "../sql-node";
 import { ASSERT_TIMEOUT_MS_MAX } from "../statements/assertions";
+import { parseScript } from "../statements/parse-script";
 import { readScript, type ScriptStep } from "../statements/read-script";
 import { needsLeader, runStatement } from "../statements/run-statement";
 import { runTransaction } from "../statements/run-transaction";
@@ -40,6 +42,7 @@ const ksqlRequest = Type.Object({
   isTransaction: nullish(Type.Boolean()),
 });
 const parseRequest = Type.Object({ scripts: Type.Array(Type.String(), { maxItems: 10_000 }) });
+const scriptRequest = Type.Object({ script: Type.String({ maxLength: CONSOLE_SCRIPT_LENGTH_MAX }) });
 const captureRequest = Type.Object({ capture: Type.String({ maxLength: 249 }) });
 const terminateRequest = Type.Object({ deleteTopicList: nullish(Type.Array(Type.String())) });
 
@@ -47,6 +50,7 @@ export class StatementRoutes {
   readonly routes: Route[] = [
     { method: "POST", path: "/ksql", handle: (exchange) => this.withBody(exchange, this.runScript) },
     { method: "POST", path: "/ksql/terminate", handle: (exchange) => this.withBody(exchange, this.dropEverything) },
+    { method: "POST", path: "/statements/parse", handle: (exchange) => this.withBody(exchange, this.parseStatements) },
     {
       method: "GET",
       path: "/definitions",
@@ -92,6 +96,10 @@ export class StatementRoutes {
     await store.refresh();
     await store.untilSettled();
     return this.runSteps(steps, exchange, caller);
+  }
+
+  private parseStatements(_exchange: Exchange, _caller: Caller, body: Buffer): Promise<unknown> {
+    return parseScript(validateInput(scriptRequest, parseJson(body)).script);
   }
 
   private parse(_exchange: Exchange, _caller: Caller, body: Buffer): Promise<unknown> {

@@ -1,5 +1,6 @@
 // The rules for the columns and properties of a stream or table. Every function throws a SqlError.
 import { containsType, type DataType, type Field, formatType, Types, typesEqual } from "@moldau/rows";
+import { type Column, nounOf, type Source, type TimestampColumn } from "@moldau/sql-catalog";
 import { timestampParser } from "../functions";
 import {
   checkRowSize,
@@ -15,9 +16,8 @@ import {
 } from "../syntax";
 import { checkPadding } from "../values/database-types";
 import { extendsType } from "../values/common-type";
-import { nounOf } from "./command";
 import { checkFormat, hasWrappingChoice, keyFormatFor, type Properties, valueFormatFor } from "./formats";
-import { type Column, columnsOf, isSystemColumn, type Source, type TimestampColumn } from "./source";
+import { columnsOf, isSystemColumn } from "./source";
 import type { WithClause } from "./with-clause";
 import { isWider } from "./wider-types";
 

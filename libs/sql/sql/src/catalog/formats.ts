@@ -1,7 +1,7 @@
 // The formats of a new stream or table, from its WITH clause, the session's properties and the query's source.
 import { checkColumns, type Field, FormatError, type FormatName, formatTraits } from "@moldau/rows";
+import type { DataFormat } from "@moldau/sql-catalog";
 import { type Span, SqlError } from "../syntax";
-import type { DataFormat } from "./source";
 import { choiceOf, FORMAT_NAMES, type WithClause } from "./with-clause";
 
 export type Properties = Readonly<Record<string, string>>;

@@ -2,9 +2,8 @@
 //
 // The catalog has one flat name for each source. A captured table also has the database, the schema and the spelling that it has
 // in its database, and PostgreSQL's text names it by those.
+import type { Catalog, Source } from "@moldau/sql-catalog";
 import { formatRelationName, quoteName, type RelationName, SqlError } from "../syntax";
-import type { Catalog } from "./catalog";
-import type { Source } from "./source";
 
 /** Where a captured table comes from, as its topic tells. `prefix` is usually the name of the capture. */
 export interface Origin {

@@ -1,7 +1,7 @@
 // The properties of a WITH clause.
 import { type FormatName, formatTraits } from "@moldau/rows";
+import type { KeyWindow } from "@moldau/sql-catalog";
 import { abbreviate, nearest, NO_SPAN, type Property, type Span, SqlError, type TimeUnit, UNIT_MS } from "../syntax";
-import type { KeyWindow } from "./source";
 
 const ofBothParts = (name: string) => [`KEY_${name}`, `VALUE_${name}`];
 

@@ -1,6 +1,6 @@
 // The syntax tree. Names are in upper case unless they were quoted. Every node has its position in `at`.
 import type { DataType, PrimitiveKind, Value } from "@moldau/rows";
-import type { Span } from "./sql-error";
+import type { Span } from "@moldau/sql-catalog";
 
 /** A node. */
 type At<T> = Readonly<T> & { readonly at: Span };

@@ -1,8 +1,8 @@
+import { abbreviate, RESERVED_WORDS, type SourceText, type Span, SqlError } from "@moldau/sql-catalog";
 import type { Expression, Name, ViewQuery } from "./ast";
-import { nextToken, RESERVED_WORDS, type Token } from "./lexer";
+import { nextToken, type Token } from "./lexer";
 import { nearest } from "./nearest";
 import { remedyFor } from "./other-dialects";
-import { abbreviate, type Source, type Span, SqlError } from "./sql-error";
 
 /** The length limit of a statement, in UTF-16 code units. */
 export const STATEMENT_LENGTH_MAX = 1024 * 1024;
@@ -39,7 +39,7 @@ export class Cursor {
   private expected: string[] = [];
   private depth = 0;
 
-  constructor(readonly source: Source) {
+  constructor(readonly source: SourceText) {
     if (source.text.length > STATEMENT_LENGTH_MAX) {
       throw new SqlError(`The statement has ${source.text.length} characters; the limit is ${STATEMENT_LENGTH_MAX}.`);
     }

@@ -1,4 +1,5 @@
 // Expressions and the queries that they can contain, as text. Parsing the text gives the same tree, so equal texts also identify equal expressions.
+import { quoteName, quoteString } from "@moldau/sql-catalog";
 import type {
   Call,
   Expression,
@@ -14,21 +15,7 @@ import type {
   ViewQuery,
   ViewSelect,
 } from "./ast";
-import { RESERVED_WORDS } from "./lexer";
 import { Precedence } from "./precedence";
-
-export function quoteString(text: string): string {
-  return `'${text.replaceAll("'", "''")}'`;
-}
-
-/** Words that are not reserved, but that the parser reads as keywords in some places where a name can stand. */
-const AMBIGUOUS_WORDS = new Set(["ALL", "ARRAY", "DECIMAL", "EXTENDED", "MAP", "STREAMS", "STRUCT", "TABLES"]);
-
-/** Adds back quotes if the name needs them. */
-export function quoteName(name: string): string {
-  const isPlain = /^[A-Z_][A-Z\d_@]*$/.test(name) && !RESERVED_WORDS.has(name) && !AMBIGUOUS_WORDS.has(name);
-  return isPlain ? name : `\`${name.replaceAll("`", "``")}\``;
-}
 
 export function formatTypeNode(node: TypeNode): string {
   switch (node.kind) {

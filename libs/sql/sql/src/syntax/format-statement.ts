@@ -1,3 +1,4 @@
+import { quoteName, quoteString } from "@moldau/sql-catalog";
 import type * as Ast from "./ast";
 import {
   formatExpression,
@@ -8,8 +9,6 @@ import {
   formatSelectItem,
   formatTypeNode,
   formatViewQuery,
-  quoteName,
-  quoteString,
   words,
 } from "./format-expression";
 

@@ -79,10 +79,3 @@ function quoted(text: string, start: number, quote: string): Token {
 export function* tokensOf(text: string): Generator<Token> {
   for (let token = nextToken(text, 0); token.kind !== "end"; token = nextToken(text, token.end)) yield token;
 }
-
-/** Words that are names only when quoted. */
-export const RESERVED_WORDS: ReadonlySet<string> = new Set(
-  `AND AS AT BETWEEN BY CASE CAST CREATE DESCRIBE DISTINCT DROP ELSE EMIT END EXISTS FALSE FROM FULL GROUP HAVING IN
-  INNER INSERT INTO IS JOIN LEFT LIKE LIMIT NOT NULL ON OR OUTER RIGHT SELECT STREAM TABLE THEN TRUE VALUES WHEN WHERE
-  WINDOW WITH WITHIN`.split(/\s+/),
-);

@@ -1,6 +1,6 @@
 // What users of other SQL dialects write, and what it is called here. These tables only improve error messages.
+import { type Span, SqlError } from "@moldau/sql-catalog";
 import type { Token } from "./lexer";
-import { type Span, SqlError } from "./sql-error";
 
 function equivalents(names: Readonly<Record<string, string>>): ReadonlyMap<string, string> {
   return new Map(Object.entries(names).flatMap(([own, others]) => others.split(" ").map((other) => [other, own])));

@@ -1,10 +1,10 @@
 // Forms of the standard dialect that the parser replaces with plain expressions: comparisons of rows, and MAKE_INTERVAL.
+import { type Span, SqlError } from "@moldau/sql-catalog";
 import type { ComparisonOperator, Expression } from "./ast";
 import { type Cursor, STATEMENT_LENGTH_MAX } from "./cursor";
 import { notInViews } from "./other-dialects";
 import { negatedIf, seesSubquery } from "./parse-expression-parts";
 import { intervalOf } from "./parse-interval";
-import { type Span, SqlError } from "./sql-error";
 
 type Row = readonly Expression[];
 

@@ -2,6 +2,7 @@
 // `extend` applies one operator to its left side. `cursor.standard` is set in the standard (PostgreSQL) dialect, which has
 // further forms.
 
+import { SqlError } from "@moldau/sql-catalog";
 import type { ArithmeticOperator, Call, CaseBranch, ComparisonOperator, Expression, Name } from "./ast";
 import { type Cursor, isToken, NESTING_MAX, requireDistinct } from "./cursor";
 import type { Token } from "./lexer";
@@ -22,7 +23,6 @@ import { acceptLiteral, parseTimeUnit } from "./parse-literal";
 import { parseEach, parseQuantified, seesQuantifier } from "./parse-quantified";
 import { parseTypeNode } from "./parse-type";
 import { Precedence } from "./precedence";
-import { SqlError } from "./sql-error";
 import { standardForm } from "./standard-forms";
 import { callOf, operatorCall, STANDARD_OPERATORS, stringOf } from "./standard-operators";
 import { childrenOf } from "./traverse";

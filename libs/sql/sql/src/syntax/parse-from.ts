@@ -1,15 +1,15 @@
 // Parses FROM and its joins. `cursor.standard` is set in the standard dialect, which adds subqueries, functions, LATERAL and
 // more kinds of join. `needsDuckDb` and `notInViews` word the errors for unsupported SQL.
 
+import { RESERVED_WORDS, SqlError } from "@moldau/sql-catalog";
 import type { FunctionTable, Name, RelationName, TableExpression, ViewQuery, ViewSelect } from "./ast";
 import { type Cursor, isToken } from "./cursor";
-import { RESERVED_WORDS, type Token } from "./lexer";
+import type { Token } from "./lexer";
 import { needsDuckDb, notInViews } from "./other-dialects";
 import { parseExpressionAt } from "./parse-expression";
 import { startsQuery } from "./parse-expression-parts";
 import { parseWithin } from "./parse-window";
 import { qualifiedName } from "./relations";
-import { SqlError } from "./sql-error";
 
 /** The tables and subqueries of a view. Each can add stores and internal topics. */
 export const VIEW_RELATIONS_MAX = 256;

@@ -1,8 +1,8 @@
 // Intervals as PostgreSQL writes them: `INTERVAL '1 day 2 hours'`, `INTERVAL '1' DAY` and `'1 day'::INTERVAL`.
+import { abbreviate, type Span, SqlError } from "@moldau/sql-catalog";
 import type { ExpressionOf } from "./ast";
 import type { Cursor } from "./cursor";
 import { UNIT_MS } from "./parse-literal";
-import { abbreviate, type Span, SqlError } from "./sql-error";
 
 type Length = readonly [months: number, ms: number];
 

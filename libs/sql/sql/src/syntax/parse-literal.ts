@@ -1,10 +1,9 @@
 import { Decimal } from "@moldau/rows";
+import { abbreviate, quoteString, type Span, SqlError } from "@moldau/sql-catalog";
 import type { Duration, Literal, TimeUnit } from "./ast";
 import type { Cursor } from "./cursor";
-import { quoteString } from "./format-expression";
 import type { Token } from "./lexer";
 import { DECIMAL_PRECISION_MAX } from "./parse-type";
-import { abbreviate, type Span, SqlError } from "./sql-error";
 
 export const UNIT_MS: ReadonlyMap<TimeUnit, number> = new Map([
   ["MILLISECONDS", 1],

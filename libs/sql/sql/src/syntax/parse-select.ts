@@ -1,4 +1,5 @@
 // The clauses of SELECT in both dialects. `cursor.standard` decides which of them are allowed.
+import { SqlError } from "@moldau/sql-catalog";
 import type { Expression, Name, Query, SelectItem, SortKey, ViewSelect, WindowDefinition } from "./ast";
 import { type Cursor, isToken } from "./cursor";
 import { notInViews } from "./other-dialects";
@@ -7,7 +8,6 @@ import { parseSortKey, parseWindowDefinition } from "./parse-expression-parts";
 import { acceptAlias, acceptFrom } from "./parse-from";
 import { parseGrouping } from "./parse-grouping";
 import { parseWindow } from "./parse-window";
-import { SqlError } from "./sql-error";
 import { stringOf } from "./standard-operators";
 import { mapChildren } from "./traverse";
 

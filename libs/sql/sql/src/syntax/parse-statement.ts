@@ -1,3 +1,4 @@
+import { SqlError } from "@moldau/sql-catalog";
 import type { ColumnDefinition, CreateSource, Expression, Name, Property, Statement, TypeNode, ViewQuery } from "./ast";
 import { Cursor, type ParameterOf, requireDistinct } from "./cursor";
 import { createCapturedTables } from "./parse-capture";
@@ -7,7 +8,6 @@ import { parseColumnNames, parseRelationName } from "./parse-from";
 import { acceptLiteral, parseDuration } from "./parse-literal";
 import { parseQuery, parseStandardQueryAt } from "./parse-query";
 import { parseTypeNode } from "./parse-type";
-import { SqlError } from "./sql-error";
 
 /** A statement before its position is known. */
 type Body<S = Statement> = S extends unknown ? Omit<S, "at"> : never;

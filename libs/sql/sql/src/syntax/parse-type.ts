@@ -2,11 +2,11 @@
 // is resolved later, as a type of CREATE TYPE or as one of PostgreSQL's names.
 
 import { type DatabaseMeaning, type DataType, type PrimitiveKind, RANGE_KINDS, Types } from "@moldau/rows";
+import { abbreviate, SqlError } from "@moldau/sql-catalog";
 import type { TypeNode } from "./ast";
 import { type Cursor, isToken, requireDistinct } from "./cursor";
 import { nearest } from "./nearest";
 import { TYPE_EQUIVALENTS } from "./other-dialects";
-import { abbreviate, SqlError } from "./sql-error";
 import { checkTypeSize } from "./type-size";
 
 /** ksqlDB has no limit. This one bounds the cost of arithmetic. */

@@ -1,10 +1,10 @@
 // The windows of both dialects: ksqlDB's windows of time, and the standard dialect's windows of rows after OVER.
+import { SqlError } from "@moldau/sql-catalog";
 import type { Duration, ExpressionOf, Frame, Window, Within } from "./ast";
 import type { Cursor } from "./cursor";
 import { notInViews } from "./other-dialects";
 import { acceptInterval, standardIntervalOf } from "./parse-interval";
 import { parseDuration } from "./parse-literal";
-import { SqlError } from "./sql-error";
 
 export function parseWithin(cursor: Cursor): Within {
   const first = cursor.token;

@@ -1,7 +1,7 @@
 // Scripts: splitting into statements, and variables.
+import { SqlError } from "@moldau/sql-catalog";
 import { isToken, STATEMENT_LENGTH_MAX } from "./cursor";
 import { type Token, tokensOf } from "./lexer";
-import { SqlError } from "./sql-error";
 
 export interface ScriptStatement {
   /** From the first token to the semicolon, inclusive. */

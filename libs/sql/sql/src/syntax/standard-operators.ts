@@ -1,9 +1,8 @@
 // PostgreSQL's operators and literals that ksqlDB lacks. Each becomes a node that both dialects have, so its text can be stored.
+import { quoteString, type Span, SqlError } from "@moldau/sql-catalog";
 import type { Call, Expression, Literal, Name } from "./ast";
 import type { Cursor } from "./cursor";
-import { quoteString } from "./format-expression";
 import { Precedence } from "./precedence";
-import { type Span, SqlError } from "./sql-error";
 
 const FUNCTIONS = {
   "->": "JSON_MEMBER",

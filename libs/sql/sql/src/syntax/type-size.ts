@@ -1,7 +1,7 @@
 // CREATE TYPE and the columns of other queries let a short statement name a type of exponential size.
 import type { DataType } from "@moldau/rows";
+import { type Span, SqlError } from "@moldau/sql-catalog";
 import { NESTING_MAX } from "./cursor";
-import { type Span, SqlError } from "./sql-error";
 
 const PARTS_MAX = 100_000;
 

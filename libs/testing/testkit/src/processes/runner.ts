@@ -2,7 +2,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { loadConfig } from "@moldau/config";
 import { type Role, type RoleName, type RunningHost, startHost } from "@moldau/host";
 import { brokerRole } from "@moldau/roles-broker";
-import { createControllerRole } from "@moldau/roles-controller";
+import { controllerRole } from "@moldau/roles-controller";
 import { coordinatorRole } from "@moldau/roles-coordinator";
 import { createGatewayRole } from "@moldau/roles-gateway";
 import { withSerialization } from "@moldau/serialized-peers";
@@ -40,7 +40,7 @@ export class LocalRunner implements Runner {
   readonly #servers = new FaultyServers();
   readonly #services = new Services();
   readonly #roles: Readonly<Record<RoleName, Role>> = {
-    controller: createControllerRole({ loadSql: () => import("@moldau/sql") }),
+    controller: controllerRole,
     broker: brokerRole,
     coordinator: coordinatorRole,
     gateway: createGatewayRole({

@@ -1,12 +1,12 @@
 /** The text that was parsed. `firstLine` is its line number in the script that it came from. */
-export interface Source {
+export interface SourceText {
   readonly text: string;
   readonly firstLine: number;
 }
 
 /** A range of a source, in UTF-16 code units; `end` is exclusive. */
 export interface Span {
-  readonly source: Source;
+  readonly source: SourceText;
   readonly start: number;
   readonly end: number;
 }

@@ -2,10 +2,10 @@
 // replays a SQL service's command topic to list its queries. For those in which the restore finds a problem, it produces the
 // command records that pause them, and a SQL script that recomputes them.
 
-import { quoteName, quoteString } from "../syntax";
 import { DIALECT, EMPTY_CATALOG, type PersistentQuery } from "./catalog";
 import { applyCommand, commandOf } from "./command";
 import { type LoggedCommand, loggedCommand, whyUnreadable } from "./command-log";
+import { quoteName, quoteString } from "./quoting";
 
 type Records = readonly { readonly key: string; readonly value: string | null }[];
 

@@ -3,7 +3,6 @@
 // never change. It checks only what a concurrent command can have invalidated.
 
 import type { DataType } from "@moldau/rows";
-import { quoteName, SqlError } from "../syntax";
 import {
   type Catalog,
   materializerOf,
@@ -12,7 +11,9 @@ import {
   readersOf,
   writersOf,
 } from "./catalog";
+import { quoteName } from "./quoting";
 import type { Source } from "./source";
+import { SqlError } from "./sql-error";
 
 /** The version of new commands. Each version only adds to the previous one, and a server stops at a version that it does not know. */
 export const COMMAND_VERSION = 5;

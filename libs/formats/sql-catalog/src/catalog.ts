@@ -3,8 +3,6 @@
 // record the semantics with which a query was created, and later releases keep them.
 
 import type { DataType } from "@moldau/rows";
-import { abbreviate, type Name, nearest, quoteName, SqlError } from "../syntax";
-import type { StoredSemantics } from "./semantics";
 import type { Source } from "./source";
 
 /**
@@ -19,6 +17,18 @@ export type PlanChoices =
 
 /** The property that selects the dialect of new queries: `standard`, which is the default, or `ksql`. */
 export const DIALECT = "moldau.sql.dialect";
+
+/** What a query means. Only `catalog/semantics.ts` in `@moldau/sql` interprets these fields. */
+export interface StoredSemantics {
+  /** Absent in a view that release 0.5 stored, or that 0.6 or 0.7 derived from one, and in every query that is not a view. */
+  readonly viewVersion?: 2 | undefined;
+  /** Absent in a view that release 0.5 or 0.6 stored, and in one of 0.7 that needed nothing new. */
+  readonly hasExtendedForms?: true | undefined;
+  /** Absent in a view, in ksqlDB's dialect, and in a query that a release up to 0.7 stored. */
+  readonly stopsAtFailures?: true | undefined;
+  /** Absent in a view or query that a release up to 0.7 stored. */
+  readonly hasStrictTypes?: true | undefined;
+}
 
 /** Everything that a query's topology depends on. Later changes of the catalog do not affect it. */
 export interface QueryDefinition extends StoredSemantics {
@@ -56,30 +66,6 @@ export interface Catalog {
 }
 
 export const EMPTY_CATALOG: Catalog = { sources: new Map(), types: new Map(), queries: new Map(), queryCount: 0 };
-
-/** An error for a name that is not among `known`. */
-export function unknownName(what: string, { text, at }: Name, known: Iterable<string>): SqlError {
-  const suggestion = nearest(text, known);
-  return new SqlError(
-    `${what} ${abbreviate(quoteName(text))} does not exist.`,
-    at,
-    suggestion && quoteName(suggestion),
-  );
-}
-
-/** @throws SqlError */
-export function sourceOf({ sources }: Catalog, name: Name): Source {
-  const source = sources.get(name.text);
-  if (!source) throw unknownName("Stream or table", name, sources.keys());
-  return source;
-}
-
-/** @throws SqlError */
-export function queryOf({ queries }: Catalog, id: Name): PersistentQuery {
-  const query = queries.get(id.text) ?? queries.get(id.text.toUpperCase());
-  if (!query) throw unknownName("Query", id, queries.keys());
-  return query;
-}
 
 /** The queries that read a declared stream or table. */
 export function readersOf({ queries }: Catalog, sourceName: string): PersistentQuery[] {
