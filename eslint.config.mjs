@@ -1,6 +1,7 @@
 import nx from "@nx/eslint-plugin";
 import tseslint from "typescript-eslint";
 import { depConstraints } from "./tools/build/workspace/boundaries.mjs";
+import { declaredImports } from "./tools/build/workspace/declared-imports.mjs";
 import { mixedCondition } from "./tools/build/workspace/mixed-condition.mjs";
 import { noInternals } from "./tools/build/workspace/no-internals.mjs";
 import { noPushInCondition } from "./tools/build/workspace/no-push-in-condition.mjs";
@@ -9,9 +10,11 @@ import { noTools } from "./tools/build/workspace/no-tools.mjs";
 import { taggedWith } from "./tools/build/workspace/packages.mjs";
 import { timerLength } from "./tools/build/workspace/timer-length.mjs";
 
-// Further rules are in .oxlintrc.json. knip checks that each package declares what it imports.
+// Further rules are in .oxlintrc.json.
 const pure = taggedWith("pure");
 const forBrowsers = taggedWith("browser");
+/** Every spec may import these. As dependencies, they would put cycles into the project graph. */
+const forSpecs = ["@moldau/e2e-support", "@moldau/memory-disk", "@moldau/serialized-peers"];
 const moduleBoundaries = (allow) => ["error", { allowCircularSelfDependency: true, allow, depConstraints }];
 
 export default tseslint.config(
@@ -22,25 +25,27 @@ export default tseslint.config(
   {
     files: ["**/*.{ts,tsx}"],
     languageOptions: { parserOptions: { project: ["./tsconfig.spec.json"], tsconfigRootDir: import.meta.dirname } },
-    plugins: { "@nx": nx },
+    plugins: { "@nx": nx, manifest: { rules: { "declared-imports": declaredImports } } },
     rules: {
       eqeqeq: "error",
       "@typescript-eslint/no-explicit-any": "error",
       "@typescript-eslint/no-unused-vars": ["error", { argsIgnorePattern: "^_", varsIgnorePattern: "^_" }],
       "@nx/enforce-module-boundaries": moduleBoundaries([]),
+      "manifest/declared-imports": "error",
     },
   },
   {
     files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "apps/e2e/**/*.ts"],
     plugins: { tests: { rules: { "no-sleep": noSleep } } },
     rules: {
-      "@nx/enforce-module-boundaries": moduleBoundaries([
-        "@moldau/e2e-support",
-        "@moldau/memory-disk",
-        "@moldau/serialized-peers",
-      ]),
+      "@nx/enforce-module-boundaries": moduleBoundaries(forSpecs),
       "tests/no-sleep": "error",
     },
+  },
+  {
+    // The toolchain declares the third-party packages of tests.
+    files: ["**/*.spec.ts", "**/src/**/testing/**/*.ts", "**/bench/**/*.ts", "apps/e2e/**/*.ts"],
+    rules: { "manifest/declared-imports": ["error", `^(?!@moldau/)|^(${forSpecs.join("|")})$`] },
   },
   {
     // Tools are not packages, and may import any source file.

@@ -22,10 +22,11 @@ function linesNamed(code: string): Record<string, number[]> {
     mixed: linesOf("clarity/mixed-condition"),
     tools: linesOf("layout/no-tools"),
     internals: linesOf("runtime/no-internals"),
+    undeclared: linesOf("manifest/declared-imports"),
   };
 }
 
-it("report timers that may be too long, paths into tools, conditions that change a list or mix many cases, and internals of Node", () => {
+it("report timers that may be too long, paths into tools, conditions that change a list or mix many cases, internals of Node, and undeclared imports", () => {
   const code = [
     `import { timerMs } from "@moldau/base";`,
     `import { setTimeout as sleep } from "node:timers/promises";`,
@@ -46,6 +47,8 @@ it("report timers that may be too long, paths into tools, conditions that change
     `export const tune = async () => (await import("node:v8")).setFlagsFromString("--no-opt");`,
     `export const mixes = (a: boolean, b: boolean, c: boolean, d: boolean) => a && !(b || (c && d));`,
     `export const plain = (a: boolean, b: boolean, c: boolean, d: boolean) => [a && b && c && d, a && (b || c)];`,
+    `export const load = () => [import("@moldau/raft"), import("@moldau/timers")];`,
+    `export type Parsers = [typeof import("yaml"), typeof import("koffi")];`,
   ];
   expect(linesNamed(code.join("\n"))).toEqual({
     timers: [5, 6, 7, 8, 9],
@@ -53,5 +56,6 @@ it("report timers that may be too long, paths into tools, conditions that change
     push: [14],
     mixed: [18],
     internals: [16, 17],
+    undeclared: [20, 21],
   });
 }, 120_000);

@@ -26,11 +26,7 @@ const steps = [
   ["TypeScript references in step with the manifests", bin("nx"), ["sync:check"]],
   ["eslint and module boundaries", bin("eslint"), ["--max-warnings", "0", "libs", "apps", "tools"]],
   ["promises and exhaustive switches", bin("oxlint"), ["--type-aware", "libs", "apps", "tools"]],
-  [
-    "no unused file or export, and no unused or undeclared dependency",
-    bin("knip"),
-    ["--no-progress", "--no-config-hints"],
-  ],
+  ["no unused file, export or dependency", bin("knip"), ["--no-progress", "--no-config-hints"]],
   ["no file imports itself through others", process.execPath, ["tools/build/workspace/import-circles.mjs"]],
   [
     "format",

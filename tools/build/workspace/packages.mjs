@@ -6,7 +6,7 @@ export const root = join(import.meta.dirname, "../../..");
 
 const manifestOf = (folder) => JSON.parse(readFileSync(join(root, folder, "package.json"), "utf8"));
 
-/** @returns {{ path: string, tags: string[], dependencies: string[] }[]} */
+/** @returns {{ path: string, name: string, tags: string[], dependencies: string[] }[]} */
 export function readPackages() {
   const patterns = manifestOf(".").workspaces.filter((pattern) => !pattern.startsWith("tools/"));
   const files = globSync(
@@ -15,8 +15,8 @@ export function readPackages() {
   );
   return files.sort().map((file) => {
     const path = posix.dirname(file.replaceAll("\\", "/"));
-    const { nx, dependencies = {} } = manifestOf(path);
-    return { path, tags: nx?.tags ?? [], dependencies: Object.keys(dependencies) };
+    const { name, nx, dependencies = {} } = manifestOf(path);
+    return { path, name, tags: nx?.tags ?? [], dependencies: Object.keys(dependencies) };
   });
 }
 
