@@ -48,7 +48,7 @@ export function columnMappers(
       warn(problem);
     }
     const schema = byColumn(name) || byType(`${table}.${column.typeName}`) ? withSourceType(column) : column.schema;
-    return { schema: column.baseType ? withParameters(schema, { "moldau.base.type": column.baseType }) : schema };
+    return { schema: column.baseType ? withBaseType(schema, column.baseType) : schema };
   };
 }
 
@@ -127,6 +127,11 @@ function withSourceType({ schema, name, typeName, length, scale }: Column): Sche
     ...(scale !== undefined && { "__debezium.source.column.scale": String(scale) }),
     "__debezium.source.column.name": name,
   });
+}
+
+function withBaseType(schema: Schema, baseType: string): Schema {
+  if (schema.type === "array") return { ...schema, items: withBaseType(schema.items, baseType) };
+  return withParameters(schema, { "moldau.base.type": baseType });
 }
 
 function withParameters(schema: Schema, parameters: Record<string, string>): Schema {

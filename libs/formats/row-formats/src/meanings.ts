@@ -91,6 +91,14 @@ function withSourceType(type: DataType, parameters: Readonly<Record<string, unkn
   return copy;
 }
 
+function withBaseType(type: DataType, name: string): DataType {
+  const length = /^bpchar\((\d+)\)$/.exec(name)?.[1];
+  if (length === undefined) return withTextMeaning(type, TEXT_MEANINGS.get(name.toUpperCase()) ?? "opaque");
+  const copy = { ...type };
+  charLengths.set(copy, Number(length) <= CHAR_LENGTH_MAX ? Number(length) : 0);
+  return copy;
+}
+
 const PLAIN_TYPES: Partial<Record<DataType["kind"], ConnectSchema["type"]>> = {
   INTEGER: "int32",
   BIGINT: "int64",
@@ -112,10 +120,11 @@ export function withLogicalType(
   const members: unknown = parameters instanceof Map ? Object.fromEntries(parameters) : parameters;
   const { allowed, "moldau.base.type": baseType } = (members ?? {}) as Record<string, unknown>;
   // A capture names the types that its schemas would disguise, also those of domains.
-  if (baseType !== undefined && (type.kind === "STRING" || type.kind === "BYTES"))
-    return withTextMeaning(type, RANGE_KINDS.find((kind) => kind === baseType) ?? "opaque");
+  if (typeof baseType === "string" && (type.kind === "STRING" || type.kind === "BYTES"))
+    return withBaseType(type, baseType);
   if (typeof name !== "string") return withSourceType(type, (members ?? {}) as Record<string, unknown>);
   if (type.kind === "STRING" && OPAQUE_NAME.test(name)) return withTextMeaning(type, "opaque");
+  if (type.kind === "STRING" && name === "moldau.data.BitString") return withTextMeaning(type, "unordered");
   if (name === "io.debezium.data.Enum" && type.kind === "STRING" && typeof allowed === "string") {
     const copy = { ...type };
     labels.set(copy, allowed.split(","));

@@ -20,7 +20,7 @@ export type PrimitiveKind =
   | "TIMESTAMP(6)";
 
 /**
- * `unordered` is a type such as `inet`, whose text has another order than its values.
+ * `unordered` is a type such as `inet`, whose text has another order than its values, or a bit string, whose text is not its number.
  * `interval`, `difference` and `storedInterval` are intervals in microseconds. A `difference` of two times has less than 24 hours
  * besides its days. A `storedInterval`
  * comes from a table, and its months have been converted to days.

@@ -19,8 +19,13 @@ const LIBRARY = `
   CREATE TABLE desk.loans (id INT PRIMARY KEY, book_id INT, lent DATE, returned TIMESTAMP);
   CREATE TABLE desk.shelves (id INT PRIMARY KEY, "shelfMark" TEXT, "ROW_NO" INT);
   CREATE TABLE desk.vaults (PRIMARY KEY (id)) INHERITS (desk.shelves);
-  CREATE TABLE desk.fees (id INT PRIMARY KEY, fee INT, weight REAL, genre genre);
-  INSERT INTO desk.fees VALUES (1, 7, 0.25, 'crime'), (2, 9, 0.5, 'atlas');
+  CREATE TABLE desk.fees (id INT PRIMARY KEY, fee INT, weight REAL, genre genre, due DATE, fine NUMERIC(5, 2));
+  INSERT INTO desk.fees VALUES (1, 7, 0.25, 'crime', '2024-01-01', 1), (2, 9, 0.5, 'atlas', '2024-01-02', 2);
+  CREATE EXTENSION citext;
+  CREATE TABLE desk.cards (id INT PRIMARY KEY, stays TSRANGE[], names CITEXT[], codes CHAR(3)[], tokens UUID[], notes JSONB[], flags BIT(4), ends DATE, until TIMESTAMP);
+  INSERT INTO desk.cards VALUES (1, ARRAY['[2024-01-01,2024-01-03)'::tsrange], '{Ab}', '{a}', '{a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11}', '{1.0}', '0101', 'infinity', '-infinity');
+  CREATE TABLE "Cards" (id INT PRIMARY KEY);
+  INSERT INTO "Cards" VALUES (2);
   INSERT INTO desk.shelves VALUES (1, 'A', 1);
   INSERT INTO desk.vaults VALUES (2, 'B', 2);
   INSERT INTO "Book" SELECT n, 'Volume ' || n, (enum_range(NULL::genre))[n % 4], jsonb_build_object('topics', ARRAY['t' || n % 3, 'all'], 'pages', n * 10)
@@ -42,6 +47,7 @@ const PRINTED_VIEWS = [
   `SELECT j.number, j.title FROM (desk.loans l JOIN "Book" b ON b.id = l.book_id) j (number)`,
   `SELECT genre, json_object_agg(id, title ORDER BY id)::text AS a, jsonb_object_agg(title, facts)::text AS b FROM "Book" GROUP BY genre`,
   `SELECT 'all' AS label, genre, count(*) FROM "Book" GROUP BY ROLLUP (1, 2)`,
+  `SELECT id, upper(stays[1]) AS a, names[1] = 'ab' AS b, codes[1] = 'a' AS c, codes[1]::text AS d, codes[1] IN ('b', 'a') AS h, flags, flags::text = '0101' AS e, ends::text AS f, until::text AS g FROM desk.cards`,
   `SELECT id, "shelfMark" FROM ONLY desk.shelves`,
   `WITH bit AS (SELECT 0 AS n UNION ALL SELECT 1)
    SELECT DATE '2024-02-27' + INTERVAL '1 day' * (row_number() OVER (ORDER BY 1) - 1) AS day FROM bit a CROSS JOIN bit b`,
@@ -161,6 +167,12 @@ describeUnless(obstacle)("dbt", () => {
     },
   );
 
+  test.each([
+    "SELECT 'A0EEBC99-9C0B-4EF8-BB6D-6BB9BD380A11' = ANY (tokens), cardinality(names) FROM desk.cards",
+    "SELECT lower(stay) FROM desk.cards, unnest(stays) stay",
+    `WITH "T" AS (SELECT id FROM "Cards"), t AS (SELECT id FROM desk.cards) SELECT * FROM "T"`,
+  ])("returns the rows of %s", async (text) => expect(await onPort(text)).toEqual(await inPostgres(text)));
+
   test("casts to a domain that is declared as a type", async () => {
     const view = `CREATE VIEW public.years AS SELECT id, year(id + 2000) AS a, (id || '0')::public.year AS b FROM "Book"`;
     await site.source.query(`CREATE DOMAIN year AS INT; ${view}`);
@@ -169,29 +181,37 @@ describeUnless(obstacle)("dbt", () => {
     await expectSameRows("years");
   });
 
-  test("follows columns and enums that a migration changes", async () => {
-    const view = `CREATE VIEW public.priced AS SELECT id, fee / 2 AS half, weight, genre > 'poetry' AS is_later FROM desk.fees`;
+  test("follows columns and enums that a migration changes, although no row changes", async () => {
+    const view = `CREATE VIEW public.priced AS SELECT id, (fee / 2)::float8 AS half, weight, genre > 'crime' AS is_later,
+      due < '2024-01-02' AS is_due FROM desk.fees`;
     await site.source.query(view);
     await onPort(view);
-    await site.source
-      .query(`DROP VIEW priced; ALTER TABLE desk.fees ALTER fee TYPE numeric(8, 2), ALTER weight TYPE float8;
-      ALTER TYPE genre ADD VALUE 'drama' BEFORE 'poetry'; ${view}`);
+    await site.source.query(`DROP VIEW priced; ALTER TYPE genre ADD VALUE 'drama' BEFORE 'poetry';
+      ALTER TABLE desk.fees ALTER fee TYPE numeric(8, 2), ALTER weight TYPE float8, ALTER due TYPE timestamp; ${view}`);
+    await expectSameRows("priced");
     await site.source.query("UPDATE desk.fees SET weight = 0.123456789012, genre = 'drama' WHERE id = 1");
-    await eventually(
-      async () =>
-        expect(await onPort("SELECT half * 2 = 7, weight, is_later FROM priced WHERE id = 1")).toEqual([
-          '["t","0.123456789012","f"]',
-        ]),
-      WAIT,
-    );
-    expect(await onPort("SELECT half * 2 = 9, weight, is_later FROM priced WHERE id = 2")).toEqual(['["t","0.5","t"]']);
+    await expectSameRows("priced");
   });
 
   test.each([
     ["CREATE VIEW desk.loans AS SELECT id FROM desk.fees", "already exists"],
+    ["SELECT 'ab' = ANY (names) FROM desk.cards", "cannot be compared"],
+    ["SELECT 'a' = ANY (codes) FROM desk.cards", "cannot be compared"],
+    ["SELECT count(DISTINCT notes) FROM desk.cards", "cannot be compared"],
+    ["SELECT flags::int FROM desk.cards", "cannot be cast"],
     ["SELECT ARRAY[id] || 4 FROM desk.fees", "ARRAY_CONCAT"],
     ["SELECT (id * 40000)::smallint FROM desk.fees", "overflows SMALLINT"],
   ])("rejects %s", (text, reason) => expect(onPort(text)).rejects.toThrow(reason));
+
+  test("rejects reads of a view whose column is dropped, or whose capture has skipped a row", async () => {
+    await onPort("CREATE VIEW public.flagged AS SELECT count(flags) AS n FROM desk.cards");
+    await onPort("CREATE VIEW public.fined AS SELECT sum(fine) AS total FROM desk.fees");
+    await site.source.query(
+      "ALTER TABLE desk.cards DROP flags CASCADE; UPDATE desk.fees SET fine = 'NaN' WHERE id = 1",
+    );
+    for (const view of ["flagged", "fined"])
+      await eventually(() => expect(onPort(`SELECT * FROM ${view}`)).rejects.toThrow("cannot be read"), WAIT);
+  });
 
   test("postgres_fdw imports and reads the models", async () => {
     await site.source.query(`

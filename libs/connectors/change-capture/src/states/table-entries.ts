@@ -50,6 +50,8 @@ export interface Entry {
   needsAllRows?: true | undefined;
   /** A capture has skipped a row. The next comparison finds it again, unless it was corrected. */
   hasBadRow?: true | undefined;
+  /** A capture's column is gone or has another type. Its rows may still be equal to their events, which then do not show that. */
+  needsSample?: true | undefined;
   /** New columns that no event has. `warnAtMs` is set if the older rows have values in one. */
   lacking?: { readonly columns: readonly string[]; readonly warnAtMs?: number | undefined } | undefined;
 }

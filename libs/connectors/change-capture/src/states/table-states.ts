@@ -198,6 +198,7 @@ export class TableStates {
       hasSurplus: undefined,
       hasHistory: undefined,
       lacking: undefined,
+      needsSample: undefined,
     });
   }
 
@@ -219,6 +220,11 @@ export class TableStates {
       this.entries.get(name)?.lacking ?? {};
     this.entries.update(name, { lacking: { columns: [...new Set(columns).add(column)], warnAtMs } });
     if (hasValues) this.repairs.noteNewDefault(table, column);
+  }
+
+  /** Notes that a column of a capture is gone or has another type. Views learn of that only from a record. */
+  noteRetyped(table: TableId): void {
+    if (this.context.config.capture) this.entries.update(qualifiedName(table), { needsSample: true });
   }
 
   /** Forgets columns that copies no longer lack, because they have been written or dropped. */
@@ -268,17 +274,19 @@ export class TableStates {
     return this.requested.has(name) ? undefined : this.entries.get(name)?.suspicion;
   }
 
-  /** Returns the snapshots that bring new columns to the copies. */
+  /** Returns the snapshots that bring new columns to the copies, and new types to the views. */
   reviewNewColumns(): Repair[] {
     const repairs: Repair[] = [];
-    for (const [name, { lacking, suspicion, staleBecause }] of this.entries.all) {
+    for (const [name, { lacking, needsSample, suspicion, staleBecause }] of this.entries.all) {
       const table = this.tables.get(name);
-      if (!lacking || !table || suspicion || staleBecause || this.requested.has(name)) continue;
+      if (!(lacking ?? needsSample) || !table || suspicion || staleBecause || this.requested.has(name)) continue;
       // A sample repeats rows. Unless all tables have keys, the table's next change gets the chance to bring the columns.
-      const isDue = this.context.config["skip.tables.without.key"] || Date.now() >= (lacking.warnAtMs ?? Infinity);
+      const isDue =
+        this.context.config["skip.tables.without.key"] ||
+        Date.now() >= (lacking?.warnAtMs ?? (needsSample ? 0 : Infinity));
       if (!isDue || !this.mayRepeatRows(name)) continue;
       repairs.push({ table, kind: "sample" });
-      this.entries.update(name, { lacking: undefined });
+      this.entries.update(name, { lacking: undefined, needsSample: undefined });
     }
     return repairs;
   }

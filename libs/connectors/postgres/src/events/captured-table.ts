@@ -9,7 +9,7 @@ import { qualifiedName, type Row, type TableEvents, type TableId } from "@moldau
 import { Placeholder } from "@moldau/connectors-kit";
 import type { CatalogColumn, TableDefinition } from "../catalog/tables";
 import type { CatalogTypes } from "../catalog/types";
-import { type ColumnType, columnType, DISGUISED_TYPES, unknownType } from "../types/column-type";
+import { type ColumnType, columnType, disguisedTypeOf, unknownType } from "../types/column-type";
 import { parseArray } from "../types/literals";
 import { defaultValue, emptyValue } from "../types/substitutes";
 import type { TableScope } from "./task-scope";
@@ -196,8 +196,8 @@ export class CapturedTable {
     const { namespace, name, ancestors, key, current } = this.table;
     const { config } = this.scope;
     const columns = this.columns.map(({ name, schema, typeName, placeholder, type }) => {
-      const { kind, length, scale, asKey } = type;
-      const baseType = config.capture && config["provide.base.types"] && DISGUISED_TYPES.has(kind) ? kind : undefined;
+      const { length, scale, asKey } = type;
+      const baseType = config.capture && config["provide.base.types"] ? disguisedTypeOf(type) : undefined;
       const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
       const isComputed = current.unsent.some((each) => each.name === name);
       return { name, schema, typeName, placeholder, length, scale, isComputed, baseType, asKey: key };

@@ -85,8 +85,9 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
       publishesAllTables: review.publishesAllTables,
     };
     for (const suspicion of suspicionsOf(comparison)) states.suspect(table, suspicion);
-    if (known)
-      for (const suspicion of alterationsOf(comparison.name, { now, known }, config)) states.suspect(table, suspicion);
+    if (!known) continue;
+    for (const suspicion of alterationsOf(comparison.name, { now, known }, config)) states.suspect(table, suspicion);
+    if (hasOtherTypes({ now, known })) states.noteRetyped(table);
   }
   for (const { now, known } of tables) {
     const table = streamed.get(now.oid)!;
@@ -196,6 +197,12 @@ export function alterationsOf(
     const isAltered = version !== (known.columns[number]?.[1] ?? version);
     return capture && isAltered ? [{ cause: `${subject} was altered`, reach: "changed" }] : [];
   });
+}
+
+/** Whether a column is gone or has another type, or an enum has other labels. */
+function hasOtherTypes({ now, known }: Record<"now" | "known", TableStorage>): boolean {
+  const isRetyped = ([number, type]: [string, string]) => now.types?.[number] !== type;
+  return Object.entries(known.types ?? {}).some(isRetyped) || !isDeepStrictEqual(known.labels, now.labels);
 }
 
 export function suspicionsOf(comparison: Comparison): Suspicion[] {

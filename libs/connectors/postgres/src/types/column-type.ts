@@ -20,6 +20,7 @@ import * as temporal from "./temporal";
 export interface ColumnType extends Representation<string>, Pick<Column, "asKey"> {
   /** The name of the base type, or `enum`, `array` or `unknown`. */
   readonly kind: string;
+  readonly elementKind?: string;
   readonly length?: number | undefined;
   readonly scale?: number | undefined;
 }
@@ -43,7 +44,7 @@ const STRING_TYPES = [
 ];
 
 /** The kinds whose schemas are those of text, JSON or bytes, although they have other operators. */
-export const DISGUISED_TYPES: ReadonlySet<string> = new Set([
+const DISGUISED_TYPES: ReadonlySet<string> = new Set([
   ...RANGE_TYPES,
   "isbn",
   "macaddr",
@@ -51,6 +52,16 @@ export const DISGUISED_TYPES: ReadonlySet<string> = new Set([
   "hstore",
   "unknown",
 ]);
+
+/** For a column, `datatype.propagate.source.type` names these kinds and `bpchar`, but not for the elements of an array. */
+const DISGUISED_ELEMENTS = new Set(["citext", "inet", "cidr"]);
+
+/** The name of the type, or of an array's elements, if the schema would disguise it. */
+export function disguisedTypeOf({ kind, elementKind, length }: ColumnType): string | undefined {
+  if (elementKind === "bpchar") return `bpchar(${length})`;
+  if (elementKind !== undefined && DISGUISED_ELEMENTS.has(elementKind)) return elementKind;
+  return DISGUISED_TYPES.has(elementKind ?? kind) ? (elementKind ?? kind) : undefined;
+}
 
 /** The types that depend on neither the configuration nor a modifier. */
 const fixedTypes = new Map<string, Representation<string>>([
@@ -95,6 +106,7 @@ export function columnType(context: TypeContext, oid: number, modifier: number):
   return {
     ...element,
     kind: "array",
+    elementKind: element.kind,
     asKey: undefined,
     schema: Schemas.array({ ...element.schema, optional: element.kind !== "enum" }),
     convert: (value) => parseArray(value, type.delimiter).map((each) => (each === null ? null : element.convert(each))),

@@ -67,7 +67,7 @@ export function sqlTypeOf(type: DataType): DataType {
       if (meaningOf(type) === "float") return Types.REAL;
       if (textMeaningOf(type)) return { kind: "STRING", meaning: textMeaningOf(type)! };
       if (charLengthOf(type)) return { kind: "STRING", paddedTo: charLengthOf(type)! };
-      if (type.kind === "ARRAY") return Types.array(sqlTypeOf(type.element));
+      if (type.kind === "ARRAY") return Types.array(elementTypeOf(type.element));
       if (type.kind === "MAP") return Types.map(Types.STRING, sqlTypeOf(type.value));
       return type.kind === "STRUCT"
         ? Types.struct(type.fields.map(({ name, type }) => ({ name, type: sqlTypeOf(type) })))
@@ -88,6 +88,7 @@ export function sqlTypeOf(type: DataType): DataType {
       return { kind: logical.digits > 3 ? "TIMESTAMP(6)" : "TIMESTAMP", isLocal: logical.kind === "timestamp" };
     case "duration":
       return logical.digits === 6 ? { kind: "BIGINT", meaning: "storedInterval" } : Types.BIGINT;
+    case "bits":
     case "zonedTime":
       return { kind: "STRING", meaning: "unordered" };
     case "json":
@@ -96,6 +97,11 @@ export function sqlTypeOf(type: DataType): DataType {
     default:
       return Types.STRING;
   }
+}
+
+/** The text of an interval has another order and equality than its value. */
+function elementTypeOf(element: DataType): DataType {
+  return logicalTypeIn(element)?.kind === "interval" ? { kind: "STRING", meaning: "opaque" } : sqlTypeOf(element);
 }
 
 interface TimeOptions {

@@ -28,7 +28,13 @@ import {
 } from "../syntax";
 import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
 import { checkPadding, hasVariableScale, withVariableScale } from "../values/database-types";
-import { hasLooseEquality, isInterval, rejectStoredInterval, rejectUnordered } from "../values/meanings";
+import {
+  hasLooseEquality,
+  isInterval,
+  rejectLooseElements,
+  rejectStoredInterval,
+  rejectUnordered,
+} from "../values/meanings";
 import { budgetOf } from "../values/row-budget";
 import { bindCall, type BoundCall, functionOf, invocation } from "./calls";
 import { compileNode } from "./compile-node";
@@ -172,6 +178,7 @@ export function bindAggregate(call: Call, scope: Scope): AggregateCall {
     scope.environment.isStrict && first && first.kind !== "lambda" ? compileNode(first, contextOf(scope)) : undefined;
   const { text: name } = call.name;
   const type = operand?.type ?? null;
+  if (call.distinct && !scope.environment.hasLenientTypes) rejectLooseElements(type, call.at);
   if (hasLooseEquality(type) && call.distinct && name === "COUNT")
     return bindPlainAggregate({ ...call, args: [callOf("COMPARABLE_TEXT", [first!], call.at)] }, scope);
   if (/^(?:MIN|MAX)$/.test(name)) rejectUnordered(type, call.at);

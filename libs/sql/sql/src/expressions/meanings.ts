@@ -24,6 +24,7 @@ import {
   meaningOf,
   parseArrayText,
   rejectAsText,
+  rejectLooseElements,
   rejectStoredInterval,
   rejectUnordered,
   unorderedJson,
@@ -64,6 +65,8 @@ const GIVES_INSTANT = /^(?:NOW|TO_TIMESTAMP)$/;
 const BUILDS_JSON = /^(?:JSONB?_BUILD_(?:OBJECT|ARRAY)|(?:ROW_)?TO_JSONB?)$/;
 const LIKE_ANY = /^(?:NOT_)?I?LIKE_ANY$/;
 const COMPARES = /^(?:EQUALS_ANY|GREATEST|LEAST)$/;
+const COMPARES_ELEMENTS =
+  /^(?:\w+_ANY|GREATEST|LEAST|NULLIF|ARRAY_(?:CONTAINS|POSITIONS?|REMOVE|REPLACE|DISTINCT|SORT|MIN|MAX|EXCEPT|INTERSECT|UNION))$/;
 
 const withoutMeaning = (operand: Operand): Operand =>
   meaningOf(operand.type) ? { ...operand, type: withMeaning(operand.type!, undefined) } : operand;
@@ -185,6 +188,8 @@ function comparable(operand: Operand, meaning: DatabaseMeaning | undefined, { co
 /** Prepares the operands of a comparison. `isOrdered` is true for `<`, BETWEEN and the like, which some types do not support. */
 function compared(nodes: readonly Expression[], site: Site, isOrdered: boolean): Map<Expression, Operand> {
   const { meaning, operands } = unified(nodes, site);
+  if (!site.context.scope.environment.hasLenientTypes)
+    for (const { type, at } of operands.values()) rejectLooseElements(type, at);
   if (isOrdered) for (const { type, at } of operands.values()) rejectUnordered(type, at);
   if (isOrdered && meaning === "json") throw unorderedJson(nodes[0]!.at);
   // Only a pull query, which has `startMs`, accepts the extra forms of times, which drivers send as parameters.
@@ -232,6 +237,11 @@ function compileCall(node: Call, site: Site): Operand | undefined {
     throw new SqlError(needsText, at);
   if (LIKE_ANY.test(name.text) && (has("citext")(first) || paddingOf(operandOf(first).type)))
     throw new SqlError("For CITEXT and CHAR, write the patterns as ARRAY[…], or cast the value to TEXT.", at);
+  if (COMPARES_ELEMENTS.test(name.text) && !context.scope.environment.hasLenientTypes) {
+    for (const arg of args) rejectLooseElements(operandOf(arg).type, arg.at);
+    const uuids = withCanonicalUuids(args, operandOf);
+    if (uuids.size > 0) return plain(node, uuids);
+  }
   if (COMPARES.test(name.text) && args.some(has("json"))) throw new SqlError(needsText, at);
   if (/^(?:GREATEST|LEAST)$/.test(name.text)) for (const arg of args) rejectUnordered(operandOf(arg).type, arg.at);
   if (name.text === "TEXTCAT" && args.some(has("json")) && args.every((arg) => isText(arg) || has("json")(arg)))
@@ -253,6 +263,16 @@ function compileCall(node: Call, site: Site): Operand | undefined {
     evaluate: (row) => (isEqual.evaluate(row) ? null : value.evaluate(row)),
     at,
   };
+}
+
+/** Reads the string literals among the arguments as UUIDs, if another one is an array of them. */
+function withCanonicalUuids(args: readonly Expression[], operandOf: Site["operandOf"]): Map<Expression, Operand> {
+  const hasUuids = args.some((arg) => {
+    const { type } = operandOf(arg);
+    return type?.kind === "ARRAY" && meaningOf(type.element) === "uuid";
+  });
+  const literals = hasUuids ? args.filter(isText) : [];
+  return new Map(literals.map((arg) => [arg, constant(Types.STRING, canonicalLiteral(arg, "uuid"), arg.at)]));
 }
 
 /** A stored interval can be cast to a number, because the cast shows that the user means microseconds. */
@@ -279,6 +299,9 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
     if (typeof operand.constant === "string") return intervalConstant(intervalOf(operand.constant, at));
     throw new SqlError("Such an interval can only be added to or subtracted from a date or a timestamp.", at);
   }
+  // PostgreSQL prints a literal beside a `char(n)` with this cast.
+  if (name === "BPCHAR" && !("length" in written) && isText(node.operand) && !node.operand.value.endsWith(" "))
+    return operand;
   const asText = (): Operand => {
     if (meaningOf(operand.type) === "difference") return mapped(operand, Types.STRING, differenceText);
     if (isNotation(operand.type)) return withoutMeaning(operand);
@@ -294,6 +317,8 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   }
   const type = resolveDatabaseType(written, customTypes);
   const meaning = meaningOf(type);
+  if (meaningOf(operand.type) === "unordered" && isNumeric(type) && !context.scope.environment.hasLenientTypes)
+    throw new SqlError("An inet, cidr, timetz or bit string cannot be cast to a number.", at);
   if (type.kind === "STRING" && hasVariableScale(operand.type) && !context.scope.substitute?.(node.operand)) {
     const choice = withCastResults(node, operandOf);
     if (choice) return context.compile(choice, context);

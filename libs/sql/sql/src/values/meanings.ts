@@ -2,6 +2,7 @@
 // which database type it stands for. Only the standard dialect uses it.
 import { type DatabaseMeaning, type DataType, excerpt, ValueError } from "@moldau/rows";
 import { type Span, SqlError } from "../syntax";
+import { paddingOf } from "./database-types";
 import { checkedJson, jsonbText } from "./json-text";
 import { simpleLowerCase } from "./letter-case";
 import { parseRange, rangeKindOf, rangeText } from "./ranges";
@@ -39,7 +40,7 @@ export function rejectAsText(type: DataType | null, at: Span): void {
   if (!isNotation(type)) return;
   throw new SqlError(
     meaningOf(type) === "opaque"
-      ? "A value of this database type can only be selected, tested for NULL, and cast to TEXT."
+      ? "A value of this database type can only be selected, tested for NULL, and cast to TEXT. That also holds for a result of AGE."
       : "A range does not support this operation here. Use its bounds LOWER and UPPER, or cast it to TEXT.",
     at,
   );
@@ -49,7 +50,10 @@ export function rejectAsText(type: DataType | null, at: Span): void {
 export function rejectUnordered(type: DataType | null, at: Span): void {
   rejectAsText(type, at);
   if (meaningOf(type) !== "unordered") return;
-  throw new SqlError("An inet, cidr or timetz has no order here. To order it as text, cast it to TEXT.", at);
+  throw new SqlError(
+    "An inet, cidr, timetz or bit string has no order here. To order it as text, cast it to TEXT.",
+    at,
+  );
 }
 
 export function unorderedJson(at: Span): SqlError {
@@ -59,6 +63,12 @@ export function unorderedJson(at: Span): SqlError {
 /** Whether equal values can have different texts, or may have as far as is known. */
 export function hasLooseEquality(type: DataType | null): boolean {
   return meaningOf(type) === "citext" || meaningOf(type) === "json" || isNotation(type);
+}
+
+/** Rejects an operation that would compare the elements of an array by their texts. @throws SqlError */
+export function rejectLooseElements(type: DataType | null, at: Span): void {
+  if (type?.kind !== "ARRAY" || !(hasLooseEquality(type.element) || paddingOf(type.element))) return;
+  throw new SqlError("The elements of this array cannot be compared here. Use UNNEST or a subscript.", at);
 }
 
 /** Identical for equal values. @throws ValueError */

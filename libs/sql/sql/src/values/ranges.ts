@@ -13,7 +13,7 @@ import {
 } from "@moldau/rows";
 import { compareValues } from "./compare";
 import { converterOf } from "./convert";
-import { standardConverterOf } from "./standard-casts";
+import { INFINITE_MS, standardConverterOf } from "./standard-casts";
 
 export const BOUND_TYPES: Readonly<Record<RangeKind, DataType>> = {
   int4range: Types.INTEGER,
@@ -31,9 +31,6 @@ export interface Bound {
 }
 
 export type Range = { readonly lower: Bound; readonly upper: Bound } | "empty";
-
-/** As in captured columns, the ends of JavaScript's range of times stand for the infinities. */
-const INFINITE_MS = 8.64e15;
 
 export function rangeKindOf(name: string | undefined): RangeKind | undefined {
   return RANGE_KINDS.find((kind) => kind === name);

@@ -25,15 +25,27 @@ const DOUBLE_DIGITS = 15;
 /** FLT_DIG. */
 const REAL_DIGITS = 6;
 
-type Meanings = Pick<Environment, "hasKsqlTexts" | "startMs">;
+/** In captured columns, the ends of JavaScript's range of times stand for the infinities. */
+export const INFINITE_MS = 8.64e15;
+
+type Meanings = Pick<Environment, "hasKsqlTexts" | "hasLenientTypes" | "startMs">;
 
 /** A query that ends stores no texts, so it has those of PostgreSQL wherever they exist. */
 const keepsKsqlText = ({ hasKsqlTexts, startMs }: Meanings) => hasKsqlTexts && startMs === undefined;
 
 /** Undefined if there is no such CAST. @throws ValueError if its result would differ from PostgreSQL's */
 export function standardConverterOf(from: DataType, to: DataType, meanings: Meanings = {}): Converter | undefined {
-  const convert = conversion(from, to, meanings) as Converter | undefined;
-  return convert ? (value) => (value === null ? null : convert(value)) : converterOf(from, to);
+  const special = conversion(from, to, meanings) as Converter | undefined;
+  const convert: Converter | undefined = special
+    ? (value) => (value === null ? null : special(value))
+    : converterOf(from, to);
+  const isTime = from.kind === "DATE" || from.kind.startsWith("TIMESTAMP");
+  if (!convert || !isTime || to.kind !== "STRING" || meanings.hasLenientTypes) return convert;
+  const msOf = converterOf(from, Types.TIMESTAMP)!;
+  return (value) => {
+    const ms = msOf(value) as number | null;
+    return ms === null || Math.abs(ms) < INFINITE_MS ? convert(value) : `${ms < 0 ? "-" : ""}infinity`;
+  };
 }
 
 /** Returns PostgreSQL's conversion if it differs from ksqlDB's, and otherwise undefined. */

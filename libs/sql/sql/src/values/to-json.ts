@@ -41,7 +41,8 @@ function printerOf(type: DataType): Print {
     case "TIMESTAMP":
     case "TIMESTAMP(6)": {
       const print = standardConverterOf({ ...type, isLocal: true }, Types.STRING) as Print;
-      return (value) => `"${print(value).replace(" ", "T")}${isLocalTime(type) ? "" : "+00:00"}"`;
+      const zone = isLocalTime(type) ? "" : "+00:00";
+      return (value) => `"${print(value).replace(/ (.*)/, `T$1${zone}`)}"`;
     }
     case "ARRAY": {
       const print = jsonPrinterOf(type.element);
