@@ -158,7 +158,7 @@ function fold(
 
 /** Arithmetic on NULL is NULL. In a lambda it can fail, as in ksqlDB, so that the whole TRANSFORM or REDUCE is NULL. */
 function nullResult({ lambda, scope }: Context): () => null {
-  if (lambda === undefined || scope.environment.stopsAtFailures) return () => null;
+  if (lambda === undefined || scope.environment.hasLenientTypes === false) return () => null;
   return () => {
     throw new ValueError("a lambda cannot do arithmetic on NULL; use IFNULL or CASE");
   };

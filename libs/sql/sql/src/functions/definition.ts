@@ -13,7 +13,7 @@ export interface Semantics {
   readonly ignoresOrderAndSets: boolean;
   /** A comparison with a scalar subquery is a join. It has the results of a threshold, but other stores and a higher cost. */
   readonly joinsScalarSubqueries: boolean;
-  /** Arrays, bit strings and infinite times are treated as their texts, and a cast to SMALLINT accepts any INTEGER. */
+  /** Arrays, bit strings and infinite times are treated as their texts, a cast to SMALLINT accepts any INTEGER, and a lambda cannot compute with NULL. */
   readonly hasLenientTypes: boolean;
   /** A push or persistent query fails instead of skipping a record, or of writing NULL for an expression that has failed. */
   readonly stopsAtFailures: boolean;
