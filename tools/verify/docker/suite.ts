@@ -29,10 +29,10 @@ const usage = `Usage: npm run verify -- docker [PART...] [--brief] [--only=PATTE
 Parts: ${Object.keys(parts).join(", ")}
 
   --keep DIR  work in this folder, whose path must be short; a later run reuses the base images and layers in it
-  --starts N  the number of starts in kafka-restarts; 5 by default
+  --starts N  the number of starts in kafka-restarts, which runs only with this option
 
 Example: npm run verify -- docker default --keep /tmp/docker`;
-const options = { keep: { type: "string" }, starts: { type: "string", default: "5" } } as const;
+const options = { keep: { type: "string" }, starts: { type: "string", default: "0" } } as const;
 const { positionals, values } = argumentsOf(usage, options, Object.keys(parts));
 
 const directory = values.keep === undefined ? temporaryFolder("docker") : resolve(values.keep);

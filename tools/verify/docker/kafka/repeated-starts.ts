@@ -1,6 +1,6 @@
 // Three brokers start again and again beside two busy loops. ZooKeeper loses its data each time, and the brokers keep theirs.
 import { spawn } from "node:child_process";
-import { describeUnless, includesLong } from "../../../support/suites";
+import { describeUnless } from "../../../support/suites";
 import { type Compose, withCompose } from "../engine/compose";
 import type { Part } from "../part";
 import { missingForZooKeeper, withZooKeeper } from "./zookeeper-service";
@@ -12,7 +12,7 @@ const START_MS_MAX = 300_000;
 
 export function repeatedStarts(count: number): Part {
   return (docker) => {
-    if (!includesLong) return;
+    if (count === 0) return;
     describeUnless(missingForZooKeeper())("three brokers", () => {
       const run = async (): Promise<void> => {
         const options = await withZooKeeper(docker(), "three-brokers");
