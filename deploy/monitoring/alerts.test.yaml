@@ -25,11 +25,11 @@ tests:
           - exp_labels: { check: gateways, severity: critical, job: moldau, namespace: kafka, strimzi_io_cluster: prod, role: gateway }
             exp_annotations:
               summary: "No process with the role gateway is running"
-              runbook_url: "docs/operations/troubleshooting.md#moldaurolemissing"
+              runbook_url: "docs/reference/problems.md#moldaurolemissing"
           - exp_labels: { check: gateways, severity: critical, job: moldau-edge, role: gateway }
             exp_annotations:
               summary: "No process with the role gateway is running"
-              runbook_url: "docs/operations/troubleshooting.md#moldaurolemissing"
+              runbook_url: "docs/reference/problems.md#moldaurolemissing"
   - name: a healthy cluster does not hide another one of the same job
     interval: 1m
     input_series:
@@ -59,7 +59,7 @@ tests:
               instance: a:9644
             exp_annotations:
               summary: "a:9644 does not respond"
-              runbook_url: "docs/operations/troubleshooting.md#moldauprocessdown"
+              runbook_url: "docs/reference/problems.md#moldauprocessdown"
   - name: MoldauNoActiveController
     interval: 1m
     input_series:
@@ -79,7 +79,7 @@ tests:
               job: moldau
             exp_annotations:
               summary: "No controller is active: topics and leaders cannot change"
-              runbook_url: "docs/operations/troubleshooting.md#moldaunoactivecontroller"
+              runbook_url: "docs/reference/problems.md#moldaunoactivecontroller"
   - name: MoldauPartitionsOffline
     interval: 1m
     input_series:
@@ -97,7 +97,7 @@ tests:
               job: moldau
             exp_annotations:
               summary: "3 partitions have no leader: they can be neither written nor read"
-              runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsoffline"
+              runbook_url: "docs/reference/problems.md#moldaupartitionsoffline"
   - name: MoldauPartitionsUnderMinIsr
     interval: 1m
     input_series:
@@ -115,7 +115,7 @@ tests:
               job: moldau
             exp_annotations:
               summary: "2 partitions have too few replicas in sync: writes with acks=all are refused"
-              runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsunderminisr"
+              runbook_url: "docs/reference/problems.md#moldaupartitionsunderminisr"
   - name: MoldauPartitionsUnderReplicated
     interval: 1m
     input_series:
@@ -133,7 +133,7 @@ tests:
               job: moldau
             exp_annotations:
               summary: "7 partitions have a replica out of sync"
-              runbook_url: "docs/operations/troubleshooting.md#moldaupartitionsunderreplicated"
+              runbook_url: "docs/reference/problems.md#moldaupartitionsunderreplicated"
   - name: MoldauReplicasDamaged
     interval: 1m
     input_series:
@@ -151,7 +151,7 @@ tests:
               job: moldau
             exp_annotations:
               summary: "2 replicas have corrupt or missing records that are not repaired"
-              runbook_url: "docs/operations/troubleshooting.md#moldaureplicasdamaged"
+              runbook_url: "docs/reference/problems.md#moldaureplicasdamaged"
   - name: MoldauUncleanElection
     interval: 1m
     input_series:
@@ -169,7 +169,7 @@ tests:
               job: moldau
             exp_annotations:
               summary: "A replica that may lack records became leader"
-              runbook_url: "docs/operations/troubleshooting.md#moldauuncleanelection"
+              runbook_url: "docs/reference/problems.md#moldauuncleanelection"
   - name: MoldauLogDirectoryOffline
     interval: 1m
     input_series:
@@ -188,7 +188,7 @@ tests:
               instance: a:9644
             exp_annotations:
               summary: "a:9644 has lost log directories: 1"
-              runbook_url: "docs/operations/troubleshooting.md#moldaulogdirectoryoffline"
+              runbook_url: "docs/reference/problems.md#moldaulogdirectoryoffline"
   - name: MoldauDiskAlmostFull
     interval: 1m
     input_series:
@@ -210,7 +210,7 @@ tests:
               logDirectory: /data
             exp_annotations:
               summary: "14% of the disk of /data on a:9644 is free"
-              runbook_url: "docs/operations/troubleshooting.md#moldaudiskalmostfull"
+              runbook_url: "docs/reference/problems.md#moldaudiskalmostfull"
   - name: MoldauDiskFull
     interval: 1m
     input_series:
@@ -225,7 +225,7 @@ tests:
           - exp_labels: { check: disks, severity: critical, job: moldau, instance: "a:9644", logDirectory: /data }
             exp_annotations:
               summary: "a:9644 rejects writes to /data, because only the disk's reserve is left"
-              runbook_url: "docs/operations/troubleshooting.md#moldaudiskfull"
+              runbook_url: "docs/reference/problems.md#moldaudiskfull"
   - name: MoldauEventLoopBusy
     interval: 1m
     input_series:
@@ -244,7 +244,7 @@ tests:
               instance: a:9644
             exp_annotations:
               summary: "a:9644 is busy for 95% of the time"
-              runbook_url: "docs/operations/troubleshooting.md#moldaueventloopbusy"
+              runbook_url: "docs/reference/problems.md#moldaueventloopbusy"
   - name: MoldauRequestsFailing
     interval: 1m
     input_series:
@@ -267,7 +267,7 @@ tests:
               instance: a:9644
             exp_annotations:
               summary: "10% of the writes and reads at a:9644 fail"
-              runbook_url: "docs/operations/troubleshooting.md#moldaurequestsfailing"
+              runbook_url: "docs/reference/problems.md#moldaurequestsfailing"
   - name: MoldauConsumerBehind
     interval: 1m
     input_series:
@@ -305,7 +305,7 @@ tests:
               topic: orders
             exp_annotations:
               summary: "Group billing is 10m 0s behind in orders"
-              runbook_url: "docs/operations/troubleshooting.md#moldauconsumerbehind"
+              runbook_url: "docs/reference/problems.md#moldauconsumerbehind"
           - exp_labels:
               severity: warning
               check: consumers
@@ -314,7 +314,7 @@ tests:
               topic: orders
             exp_annotations:
               summary: "Group stuck is 10m 0s behind in orders"
-              runbook_url: "docs/operations/troubleshooting.md#moldauconsumerbehind"
+              runbook_url: "docs/reference/problems.md#moldauconsumerbehind"
   - name: MoldauCertificateExpires
     interval: 1m
     input_series:
@@ -334,7 +334,7 @@ tests:
               listener: SSL
             exp_annotations:
               summary: "The certificate of listener SSL on a:9644 expires in 13 days"
-              runbook_url: "docs/operations/troubleshooting.md#moldaucertificateexpires"
+              runbook_url: "docs/reference/problems.md#moldaucertificateexpires"
   - name: MoldauBucketFailing
     interval: 1m
     input_series:
@@ -349,7 +349,7 @@ tests:
           - exp_labels: { check: bucket, severity: warning, job: moldau, instance: a }
             exp_annotations:
               summary: "a cannot use the bucket for 3 partitions"
-              runbook_url: "docs/operations/troubleshooting.md#moldaubucketfailing"
+              runbook_url: "docs/reference/problems.md#moldaubucketfailing"
   - name: MoldauUploadsBehind
     interval: 1m
     input_series:
@@ -364,7 +364,7 @@ tests:
           - exp_labels: { check: bucket, severity: warning, job: moldau, topic: orders }
             exp_annotations:
               summary: "A segment of orders has waited 20m 0s for its upload"
-              runbook_url: "docs/operations/troubleshooting.md#moldauuploadsbehind"
+              runbook_url: "docs/reference/problems.md#moldauuploadsbehind"
   - name: MoldauMetadataUploadBehind
     interval: 1m
     input_series:
@@ -379,7 +379,7 @@ tests:
           - exp_labels: { check: bucket, severity: warning, job: moldau, instance: a }
             exp_annotations:
               summary: "A restore would miss the metadata changes of the last 10m 0s"
-              runbook_url: "docs/operations/troubleshooting.md#moldaumetadatauploadbehind"
+              runbook_url: "docs/reference/problems.md#moldaumetadatauploadbehind"
   - name: MoldauBucketFenced
     interval: 1m
     input_series:
@@ -394,7 +394,7 @@ tests:
           - exp_labels: { check: bucket, severity: critical, job: moldau, instance: a }
             exp_annotations:
               summary: "Another cluster owns the bucket, so this cluster uploads nothing"
-              runbook_url: "docs/operations/troubleshooting.md#moldaubucketfenced"
+              runbook_url: "docs/reference/problems.md#moldaubucketfenced"
   - name: MoldauQueueBehind
     interval: 1m
     input_series:
@@ -409,7 +409,7 @@ tests:
           - exp_labels: { check: queues, severity: warning, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Jobs of share group mailers are waiting in emails, and the oldest is 10m 0s old"
-              runbook_url: "docs/operations/troubleshooting.md#moldauqueuebehind"
+              runbook_url: "docs/reference/problems.md#moldauqueuebehind"
   - name: MoldauQueueNearRetention
     interval: 1m
     input_series:
@@ -424,7 +424,7 @@ tests:
           - exp_labels: { check: queues, severity: warning, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Unfinished jobs of share group mailers have used 60% of the retention of emails"
-              runbook_url: "docs/operations/troubleshooting.md#moldauqueuenearretention"
+              runbook_url: "docs/reference/problems.md#moldauqueuenearretention"
   - name: MoldauQueueLostJobs
     interval: 1m
     input_series:
@@ -443,7 +443,7 @@ tests:
           - exp_labels: { check: queues, severity: critical, job: moldau, group: mailers, topic: emails }
             exp_annotations:
               summary: "Jobs were deleted from emails before share group mailers had finished them"
-              runbook_url: "docs/operations/troubleshooting.md#moldauqueuelostjobs"
+              runbook_url: "docs/reference/problems.md#moldauqueuelostjobs"
   - name: MoldauDeadLettersWaiting
     interval: 1m
     input_series:
@@ -458,7 +458,7 @@ tests:
           - exp_labels: { check: queues, severity: warning, job: moldau, group: mailers }
             exp_annotations:
               summary: "Share group mailers cannot write 2 dead letters"
-              runbook_url: "docs/operations/troubleshooting.md#moldaudeadletterswaiting"
+              runbook_url: "docs/reference/problems.md#moldaudeadletterswaiting"
   - name: MoldauClusterCertificateExpires
     interval: 1m
     input_series:
@@ -477,7 +477,7 @@ tests:
               instance: a:9644
             exp_annotations:
               summary: "The certificate of a:9644 for the other roles expires in 13d 23h 49m 0s"
-              runbook_url: "docs/operations/troubleshooting.md#moldauclustercertificateexpires"
+              runbook_url: "docs/reference/problems.md#moldauclustercertificateexpires"
   - interval: 1m
     input_series:
       - series: 'moldau_metric_series_omitted{job="moldau",instance="a",metric="kafka_consumergroup_lag"}'
@@ -491,7 +491,7 @@ tests:
           - exp_labels: { check: processes, severity: warning, job: moldau, instance: a }
             exp_annotations:
               summary: "a leaves out 7 series of a metric: alerts do not see them"
-              runbook_url: "docs/operations/troubleshooting.md#moldauseriesomitted"
+              runbook_url: "docs/reference/problems.md#moldauseriesomitted"
   - name: MoldauNodeLost
     interval: 1m
     input_series:
@@ -506,7 +506,7 @@ tests:
           - exp_labels: { job: moldau, check: gateways, severity: warning, node_id: "7", roles: gateway }
             exp_annotations:
               summary: "Node 7 (gateway) is not running, and has not shut down cleanly"
-              runbook_url: "docs/operations/troubleshooting.md#moldaunodelost"
+              runbook_url: "docs/reference/problems.md#moldaunodelost"
   - name: MoldauServiceDown
     interval: 1m
     input_series:
@@ -521,7 +521,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: registry, subject: registry }
             exp_annotations:
               summary: "A process of the service registry is down or cannot work"
-              runbook_url: "docs/operations/troubleshooting.md#moldauservicedown"
+              runbook_url: "docs/reference/problems.md#moldauservicedown"
   - name: MoldauQueryFailed
     interval: 1m
     input_series:
@@ -536,7 +536,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: queries, subject: CTAS_TOTALS_1 }
             exp_annotations:
               summary: "The query CTAS_TOTALS_1 has failed or is stuck"
-              runbook_url: "docs/operations/troubleshooting.md#moldauqueryfailed"
+              runbook_url: "docs/reference/problems.md#moldauqueryfailed"
   - name: MoldauConnectorFailed
     interval: 1m
     input_series:
@@ -551,7 +551,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: connectors, subject: feed }
             exp_annotations:
               summary: "The connector feed has failed or is stuck"
-              runbook_url: "docs/operations/troubleshooting.md#moldauconnectorfailed"
+              runbook_url: "docs/reference/problems.md#moldauconnectorfailed"
   - name: MoldauStreamsStuck
     interval: 1m
     input_series:
@@ -566,7 +566,7 @@ tests:
           - exp_labels: { job: moldau, severity: warning, check: streams, subject: scoring }
             exp_annotations:
               summary: "The streams application scoring does not process its input"
-              runbook_url: "docs/operations/troubleshooting.md#moldaustreamsstuck"
+              runbook_url: "docs/reference/problems.md#moldaustreamsstuck"
   - name: MoldauQueueStuck
     interval: 1m
     input_series:
@@ -581,7 +581,7 @@ tests:
           - exp_labels: { job: moldau, severity: warning, check: queues, subject: emails }
             exp_annotations:
               summary: "The queue emails does not finish its jobs"
-              runbook_url: "docs/operations/troubleshooting.md#moldauqueuestuck"
+              runbook_url: "docs/reference/problems.md#moldauqueuestuck"
   - name: MoldauIncidentOpen
     interval: 1m
     input_series:
@@ -596,7 +596,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: incidents, subject: shop }
             exp_annotations:
               summary: "The workload or topic shop has lost, skipped or falsified data"
-              runbook_url: "docs/operations/troubleshooting.md#moldauincidentopen"
+              runbook_url: "docs/reference/problems.md#moldauincidentopen"
   - name: MoldauServiceCertificateExpires
     interval: 1m
     input_series:
@@ -613,7 +613,7 @@ tests:
           - exp_labels: { job: moldau, severity: warning, check: certificates, subject: sql }
             exp_annotations:
               summary: "A certificate of the service sql has expired, or expires within 14 days"
-              runbook_url: "docs/operations/troubleshooting.md#moldauservicecertificateexpires"
+              runbook_url: "docs/reference/problems.md#moldauservicecertificateexpires"
   - name: MoldauRestoreUnfinished
     interval: 1m
     input_series:
@@ -628,7 +628,7 @@ tests:
           - exp_labels: { job: moldau, severity: warning, check: restore, subject: app-stopped-by-restore }
             exp_annotations:
               summary: "A restore is unfinished, or has stopped a streams application (topic app-stopped-by-restore)"
-              runbook_url: "docs/operations/troubleshooting.md#moldaurestoreunfinished"
+              runbook_url: "docs/reference/problems.md#moldaurestoreunfinished"
   - name: MoldauMirrorStopped
     interval: 1m
     input_series:
@@ -643,7 +643,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: mirrors, mirror: old, topic: orders }
             exp_annotations:
               summary: "Mirror old has stopped copying 2 partitions of orders"
-              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorstopped"
+              runbook_url: "docs/reference/problems.md#moldaumirrorstopped"
   - name: MoldauMirrorBehind
     interval: 1m
     input_series:
@@ -658,7 +658,7 @@ tests:
           - exp_labels: { job: moldau, severity: warning, check: mirrors, mirror: old }
             exp_annotations:
               summary: "Mirror old is 1m 30s behind its source"
-              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorbehind"
+              runbook_url: "docs/reference/problems.md#moldaumirrorbehind"
   - name: MoldauMirrorFailing
     interval: 1m
     input_series:
@@ -673,7 +673,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: mirrors, mirror: old, kind: source }
             exp_annotations:
               summary: "Mirror old has a problem of the kind source"
-              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorfailing"
+              runbook_url: "docs/reference/problems.md#moldaumirrorfailing"
   - name: MoldauMirrorLateWrites
     interval: 1m
     input_series:
@@ -688,7 +688,7 @@ tests:
           - exp_labels: { job: moldau, severity: critical, check: mirrors, mirror: old }
             exp_annotations:
               summary: "The source of mirror old has accepted writes that this cluster does not have"
-              runbook_url: "docs/operations/troubleshooting.md#moldaumirrorlatewrites"
+              runbook_url: "docs/reference/problems.md#moldaumirrorlatewrites"
   - name: a gateway that was stopped on purpose raises no alert, unlike a lost gateway and a stopped broker
     interval: 1m
     input_series:

@@ -65,13 +65,10 @@ function alertRules(): (Rule & { alert: string })[] {
   return rules;
 }
 
-/** `folder` is that of the page with the link. `usual` is a page that the reader already has a link to. */
-function remedyText(
-  { remedy, page }: CatalogEntry,
-  { folder, usual = "" }: { folder: string; usual?: string },
-): string {
-  const link = page && posix.relative(folder, page);
-  return link && !usual.includes(`(${link})`) ? `${remedy} [Details](${link})` : remedy;
+/** A page to which `introduction` already links gets no further link. */
+function remedyText({ remedy, page }: CatalogEntry, introduction = ""): string {
+  const link = page && posix.relative("docs/reference", page);
+  return link && !introduction.includes(`(${link})`) ? `${remedy} [Details](${link})` : remedy;
 }
 
 export function problemsPage(): string {
@@ -81,17 +78,19 @@ export function problemsPage(): string {
       .map((entry) => {
         const { id, key, workload, level, mildIf, cause } = entry;
         const second = workload ?? (mildIf ? `${code(level)}; a warning if ${mildIf}` : code(level));
-        return [code(key ?? id), second, cause, remedyText(entry, { folder: "docs/reference", usual: introduction })];
+        return [code(key ?? id), second, cause, remedyText(entry, introduction)];
       });
     const header = source === "incident" ? ["Key", "Workload"] : ["Id", "Level"];
     return `## ${title}\n\n${introduction}\n\n${table([...header, "Cause", "Remedy"], rows)}`;
   });
   const introduction =
     "`moldau explain ID` prints an entry of this page, and also accepts the name of an alert or a check. With `--output json`, commands give each problem its `id`.";
-  return `${[generatedFrom("libs/cores/problems"), "# Problems", introduction, ...sections].join("\n\n")}\n`;
+  const checks = `## Checks\n\n\`moldau cluster health --checks\` lists the result of each check. An alert names its check in the label \`check\`.\n\n${checksTable()}`;
+  const alerts = `## Alerts\n\n${alertEntries()}`;
+  return `${[generatedFrom("libs/cores/problems"), "# Problems", introduction, ...sections, checks, alerts].join("\n\n")}\n`;
 }
 
-export function checksTable(): string {
+function checksTable(): string {
   const rules = alertRules();
   const rows = HEALTH_CHECKS.map((check) => {
     const problems = catalog().filter(({ source, checks }) => source === "health" && checks.includes(check));
@@ -110,11 +109,11 @@ export function checksTable(): string {
   return table(["Check", "Problems", "Alerts"], rows);
 }
 
-export function alertEntries(): string {
+function alertEntries(): string {
   const firstAlertByText = new Map<string, string>();
   const entries = alertRules().map(({ alert }) => {
     const problems = catalog().filter(({ source, alerts }) => source === "health" && alerts.includes(alert));
-    const lines = problems.map((entry) => `${entry.cause} ${remedyText(entry, { folder: "docs/operations" })}`);
+    const lines = problems.map((entry) => `${entry.cause} ${remedyText(entry)}`);
     const text = lines.length === 1 ? lines[0]! : lines.map((line) => `- ${line}`).join("\n");
     const same = text === "" ? undefined : firstAlertByText.get(text);
     if (same === undefined) firstAlertByText.set(text, alert);

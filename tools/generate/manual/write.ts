@@ -10,7 +10,7 @@ import { withKeys } from "./connector-keys";
 import { root } from "./markdown";
 import { metricsPage } from "./metrics";
 import { performancePlot } from "./performance-plot";
-import { alertEntries, checksTable, problemsPage } from "./problems";
+import { problemsPage } from "./problems";
 import { sqlFunctionsPage } from "./sql-functions";
 import { serviceKeyTables } from "./service-keys";
 import { testClusterDefinition } from "./test-cluster";
@@ -44,8 +44,6 @@ async function main(check: boolean): Promise<void> {
     ),
     "metrics.md": metricsPage(),
     "problems.md": problemsPage(),
-    "../operations/monitoring.md": withSection("../operations/monitoring.md", "checks", checksTable()),
-    "../operations/troubleshooting.md": withSection("../operations/troubleshooting.md", "alerts", alertEntries()),
     "../sql/functions.md": sqlFunctionsPage(),
     ...Object.fromEntries(serviceKeyTables().map(([page, keys]) => [page, withSection(page, "keys", keys)])),
     ...Object.fromEntries(

@@ -54,7 +54,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "replace-a-disk": atWork,
   "replace-a-controller": atRest,
   "manage-resources-in-files": atRest,
-  "restore-from-a-backup": atRest,
+  backup: atRest,
   "find-why-a-client-is-slow": atWork,
   upgrade(site, follow) {
     const program = linkLastRelease(site.directory);

@@ -1,4 +1,4 @@
-// npm run verify -- how-to: follows the pages of docs/how-to, command by command.
+// npm run verify -- how-to: follows the pages of docs/how-to and the page on backups, command by command.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,9 +8,11 @@ import { Skipped } from "./programs";
 import { events, scenes } from "./scenes";
 import { root, Site } from "./site";
 
-const BRIEF = ["replace-a-disk", "restore-from-a-backup"];
+const BRIEF = ["replace-a-disk", "backup"];
+/** The folders in `docs` of the pages that are not in `how-to`. */
+const FOLDERS: Readonly<Record<string, string>> = { backup: "operations" };
 const USAGE = `npm run verify -- how-to [-- PAGE … OPTIONS]
-Runs the commands of the pages in docs/how-to against real processes on loopback, and compares what they print.
+Runs the commands of the how-to pages against real processes on loopback, and compares what they print.
 
   PAGE        ${Object.keys(scenes).join(", ")}
   --brief     ${BRIEF.join(" and ")}
@@ -44,7 +46,7 @@ async function tryPage(page: string): Promise<string> {
 }
 
 async function follow(site: Site, page: string, verbose: boolean): Promise<void> {
-  for (const step of stepsOf(readFileSync(join(root, "docs/how-to", `${page}.md`), "utf8"))) {
+  for (const step of stepsOf(readFileSync(join(root, "docs", FOLDERS[page] ?? "how-to", `${page}.md`), "utf8"))) {
     if ("event" in step) {
       console.log(`  (${step.event})`);
       await events[step.event]!(site);

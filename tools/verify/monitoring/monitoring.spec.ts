@@ -39,7 +39,7 @@ it.each(Object.entries(dashboards))(
 it("each alert has a case in which it is silent and one in which it fires, and links to its entry in the manual", () => {
   const { tests } = parse(read("deploy/monitoring/alerts.test.yaml")) as RuleTests;
   const cases = tests.flatMap(({ alert_rule_test = [] }) => alert_rule_test);
-  const manual = read("docs/operations/troubleshooting.md");
+  const manual = read("docs/reference/problems.md");
   for (const { alert, annotations } of alerts) {
     const own = cases.filter(({ alertname }) => alertname === alert);
     expect({ alert, fires: own.map(({ exp_alerts = [] }) => exp_alerts.length > 0) }).toEqual({
@@ -47,13 +47,13 @@ it("each alert has a case in which it is silent and one in which it fires, and l
       fires: [false, true],
     });
     expect(manual).toContain(`\n### ${alert}\n`);
-    expect(annotations?.runbook_url).toMatch(new RegExp(`docs/operations/troubleshooting.md#${alert!.toLowerCase()}$`));
+    expect(annotations?.runbook_url).toMatch(new RegExp(`docs/reference/problems.md#${alert!.toLowerCase()}$`));
   }
   expect(manual.match(/^### Moldau\w+$/gm)).toHaveLength(alerts.length);
 });
 
 it("alerts, health checks and the manual share one list", () => {
-  const rows = [...read("docs/operations/monitoring.md").matchAll(/^\| `([a-z-]+)` \|.*\| (`Moldau.*) \|$/gm)];
+  const rows = [...read("docs/reference/problems.md").matchAll(/^\| `([a-z-]+)` \|.*\| (`Moldau.*) \|$/gm)];
   expect(rows.map(([, check]) => check)).toEqual(HEALTH_CHECKS);
   for (const { alert, expr, labels } of alerts) {
     const documented = rows.filter(([, , names]) => names!.includes(`\`${alert}\``)).map(([, check]) => check);
