@@ -94,6 +94,7 @@ export const generators = {
   "Only by name:": {
     dashboards: program("verify/monitoring/write.ts", "the Grafana dashboards"),
     "kafka-configs": program("support/apache-kafka/write-config-keys.mjs", "the list of Apache Kafka's keys (JDK)"),
+    "kafka-vectors": program("generate/protocol/record-vectors.ts", "the test vectors of Kafka's serializer (JDK)"),
   },
 };
 

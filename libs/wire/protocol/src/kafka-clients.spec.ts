@@ -1,6 +1,5 @@
-// Vectors from Kafka's own serializer (kafka-clients, kafka-metadata, kafka-group-coordinator, kafka-transaction-coordinator and
-// kafka-share-coordinator 4.3.0 and 4.4.0; kafka-clients 3.9.1 for versions that 4 dropped), with the values of
-// testing/sample.ts: every message in every version, once full and once as empty as possible.
+// Vectors from Kafka's own serializer, with the values of testing/sample.ts: every message in every version, once full and once
+// as empty as possible. `npm run generate -- kafka-vectors` records them, and each line names the release that first wrote it.
 import { readFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { Reader } from "./reader";
