@@ -3,12 +3,12 @@ import { type Command, Option } from "commander";
 import { table, wholeNumber } from "@moldau/admin-kit";
 import {
   offerStatesOf,
-  TENANT_LIMIT_OPTIONS,
   TENANT_LIMITS,
   type TenantDescription,
   type TenantLimit,
   type TenantLimitChanges,
 } from "@moldau/extensions";
+import { TENANT_LIMIT_OPTIONS } from "@moldau/tenants";
 import { byteRate, rateLimitText, sizeLimitText } from "../byte-rates";
 import { bytes } from "../terminal/progress";
 import { OFFER_HEADINGS, offerRow } from "./offer-table";

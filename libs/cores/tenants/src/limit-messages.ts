@@ -1,6 +1,21 @@
-import { TENANT_LIMIT_OPTIONS, type TenantAmount } from "@moldau/extensions";
+import type { TenantAmount, TenantLimit } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { tenantNamed, tenantOf } from "./membership";
+
+/** The option of `moldau tenant` for each limit. Errors name a limit by it. */
+export const TENANT_LIMIT_OPTIONS: Readonly<Record<TenantLimit, string>> = {
+  partitions: "--max-partitions",
+  connections: "--max-connections",
+  storedBytes: "--max-stored-bytes",
+  groups: "--max-groups",
+  transactionalIds: "--max-transactional-ids",
+  users: "--max-users",
+  acls: "--max-acls",
+  produceRate: "--produce-rate",
+  consumeRate: "--consume-rate",
+  requestPercentage: "--request-percentage",
+  mutationRate: "--mutation-rate",
+};
 
 type RejectingLimit = Exclude<TenantAmount, "partitions" | "connections">;
 

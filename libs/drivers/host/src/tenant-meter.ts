@@ -1,9 +1,17 @@
 import { timerMs } from "@moldau/base";
-import { type HealthFinding, TENANT_LIMIT_OPTIONS, type Tenant } from "@moldau/extensions";
+import type { HealthFinding, Tenant } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
 import { rateLimited } from "@moldau/telemetry";
-import { type Amounts, limitMessage, type MeasuredAmount, tenantNamed, tenantOwning, tenantsOf } from "@moldau/tenants";
+import {
+  type Amounts,
+  limitMessage,
+  type MeasuredAmount,
+  TENANT_LIMIT_OPTIONS,
+  tenantNamed,
+  tenantOwning,
+  tenantsOf,
+} from "@moldau/tenants";
 import type { RoleContext } from "./role";
 
 const REPORT_MS = 1_000;

@@ -70,7 +70,7 @@ export interface DecommissionResult {
   replicas: number;
   bytes: number;
   warnings: string[];
-  /** The other brokers of the same `moldau server --processes`, if the request includes any. */
+  /** The other brokers that the same server runs as separate processes, if the request includes any. */
   siblings?: number[];
 }
 

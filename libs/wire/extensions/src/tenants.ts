@@ -38,21 +38,6 @@ export const TENANT_LIMITS: readonly TenantLimit[] = [...TENANT_AMOUNTS, ...TENA
 export type TenantAmount = (typeof TENANT_AMOUNTS)[number];
 export type TenantLimit = TenantAmount | (typeof TENANT_RATES)[number];
 
-/** The option of `moldau tenant` for each limit. Errors name a limit by it. */
-export const TENANT_LIMIT_OPTIONS: Readonly<Record<TenantLimit, string>> = {
-  partitions: "--max-partitions",
-  connections: "--max-connections",
-  storedBytes: "--max-stored-bytes",
-  groups: "--max-groups",
-  transactionalIds: "--max-transactional-ids",
-  users: "--max-users",
-  acls: "--max-acls",
-  produceRate: "--produce-rate",
-  consumeRate: "--consume-rate",
-  requestPercentage: "--request-percentage",
-  mutationRate: "--mutation-rate",
-};
-
 /** An amount is absent if it is not known. Connections are counted only for a tenant with a limit on them. */
 export type TenantUsage = { readonly [Amount in TenantAmount]?: number | undefined };
 

@@ -1,14 +1,9 @@
 // The checks of `moldau doctor`. It repeats the health checks, and adds those of the setup: listeners, clocks, replication
 // settings, placement, open files and the limits of tenants. The command collects the facts, and this file only judges them.
 
-import {
-  type HealthCheckName,
-  type HealthFinding,
-  type PipelineStage,
-  type Tenant,
-  TENANT_LIMIT_OPTIONS,
-} from "@moldau/extensions";
+import type { HealthCheckName, HealthFinding, PipelineStage, Tenant } from "@moldau/extensions";
 import { type Diagnosis, diagnosis, finding } from "@moldau/problems";
+import { TENANT_LIMIT_OPTIONS } from "@moldau/tenants";
 import type { Health } from "../cluster/health";
 import { fixOf } from "../cluster/health-checks";
 import type { BrokerLogDirs, TopicFacts } from "../cluster/health-facts";

@@ -1,10 +1,17 @@
-import { type HealthFinding, TENANT_LIMIT_OPTIONS } from "@moldau/extensions";
+import type { HealthFinding } from "@moldau/extensions";
 import type { RoleContext } from "@moldau/host";
 import { type MetadataImage, storedDocuments } from "@moldau/metadata";
 import type { Connection } from "@moldau/net";
 import { finding } from "@moldau/problems";
 import type { QuotaShares } from "@moldau/quotas";
-import { isSameMembership, type Membership, tenantNamed, tenantOf, tenantsOf } from "@moldau/tenants";
+import {
+  isSameMembership,
+  type Membership,
+  TENANT_LIMIT_OPTIONS,
+  tenantNamed,
+  tenantOf,
+  tenantsOf,
+} from "@moldau/tenants";
 import { sleep } from "@moldau/timers";
 import type { Identity } from "../connections/identity";
 import type { ClientInformation } from "../requests/call";

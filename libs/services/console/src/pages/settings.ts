@@ -3,15 +3,10 @@ import type { Admin, TenantDescription } from "@moldau/client";
 import { unknownBrokerKey } from "@moldau/config";
 import { type ConfigResource, parseQuota, printQuota, type QuotaRow } from "@moldau/console-api";
 import { HttpError, validateInput } from "@moldau/services-kit";
+import { TENANT_LIMIT_OPTIONS } from "@moldau/tenants";
 import { nullable, nullish, stringEnum, Type } from "@moldau/validation";
 import { hasCode, KafkaError, quotaMistake } from "@moldau/base";
-import {
-  offerStatesOf,
-  ownedTopicText,
-  TENANT_LIMIT_OPTIONS,
-  TENANT_LIMITS,
-  type TenantLimits,
-} from "@moldau/extensions";
+import { offerStatesOf, ownedTopicText, TENANT_LIMITS, type TenantLimits } from "@moldau/extensions";
 import { text } from "../input";
 import { configKeyOf, plainValue, settableKeys } from "./config-keys";
 import { filterOf, pageOf, type Readers, sortedPageOf, type Writers } from "./page";
