@@ -2,33 +2,14 @@
 import type { ConfigDefinition, KeyDefinition, PluginDescription } from "@moldau/connect";
 import { runtimeKeys } from "@moldau/connect-tasks";
 import { workerKeys } from "@moldau/connect-worker";
-import { plugins as converters } from "@moldau/connectors-converters";
-import { plugins as datagen } from "@moldau/connectors-datagen";
-import { plugins as file } from "@moldau/connectors-file";
-import { plugins as http } from "@moldau/connectors-http";
-import { plugins as jdbc } from "@moldau/connectors-jdbc";
-import { plugins as mysql } from "@moldau/connectors-mysql";
-import { plugins as objectStore } from "@moldau/connectors-object-store";
-import { plugins as postgres } from "@moldau/connectors-postgres";
-import { plugins as search } from "@moldau/connectors-search";
 import { plugins as transforms } from "@moldau/connectors-transforms";
+import { BUILT_IN } from "../../../libs/connect/connect-tasks/src/thread/plugins";
 import { code, table } from "./markdown";
 
 type Plugin = PluginDescription<ConfigDefinition>;
 
 const worker = { name: "worker", config: { ...workerKeys, ...runtimeKeys } };
-const plugins = [
-  worker,
-  converters,
-  datagen,
-  file,
-  http,
-  jdbc,
-  mysql,
-  objectStore,
-  postgres,
-  search,
-].flat() as readonly Plugin[];
+const plugins = [worker, ...BUILT_IN] as readonly Plugin[];
 
 /** Replaces what follows each `<!-- keys: CLASS -->`, up to the next section or the end of the page. */
 export function withKeys(page: string): string {
@@ -43,7 +24,10 @@ export function withKeys(page: string): string {
 
 function pluginOf(name: string): Plugin {
   const plugin = plugins.find((each) => each.name === name);
-  if (!plugin) throw new Error(`There is no plug-in ${name}. Add its package to ${__filename}.`);
+  if (!plugin)
+    throw new Error(
+      `There is no plug-in ${name}. Add its package to libs/connect/connect-tasks/src/thread/plugins.ts.`,
+    );
   return plugin;
 }
 

@@ -17,7 +17,9 @@ import { keysOf } from "../keys/sections";
 
 export type Plugin = SourceConnector | SinkConnector | Transform | Predicate | converters.ConverterPlugin;
 
-const BUILT_IN = [postgres, mysql, jdbc, objectStore, search, http, file, datagen, converters, transforms];
+const PACKAGES = [postgres, mysql, jdbc, objectStore, search, http, file, datagen, converters, transforms];
+/** The generator of the manual reads this list too. */
+export const BUILT_IN = PACKAGES.flatMap((each): readonly Plugin[] => each.plugins);
 const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicate"] satisfies Plugin["kind"][];
 
 /**
@@ -25,8 +27,7 @@ const KINDS: readonly unknown[] = ["source", "sink", "transformation", "predicat
  * listed as a problem of the catalog, so that other connectors keep working.
  */
 export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plugin>> {
-  const builtIn = BUILT_IN.flatMap((each): readonly Plugin[] => each.plugins);
-  const plugins = new Map(builtIn.map((plugin) => [plugin.name, plugin]));
+  const plugins = new Map(BUILT_IN.map((plugin) => [plugin.name, plugin]));
   const problems: string[] = [];
   const report = ({ message }: Error): void => void problems.push(`plugin.path: ${message}.`);
   for (const path of paths.filter((each) => each !== "")) {
@@ -35,7 +36,7 @@ export async function loadPlugins(paths: readonly string[]): Promise<Catalog<Plu
       for (const { file, exports } of await loadModules(path, { "moldau/connect": connect }, report)) {
         for (const plugin of [exports, ...Object.values(exports)].flat().filter(isPlugin)) {
           const known = plugins.get(plugin.name) ?? plugin;
-          const replacesBuiltIn = builtIn.includes(known) && isReplaceable(known);
+          const replacesBuiltIn = BUILT_IN.includes(known) && isReplaceable(known);
           if (known === plugin || replacesBuiltIn) plugins.set(plugin.name, plugin);
           else problems.push(`plugin.path: ${file} defines ${plugin.name}, but another plug-in has that name.`);
         }
