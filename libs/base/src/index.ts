@@ -8,6 +8,7 @@ export * from "./decode-text";
 export * from "./failure-domains";
 export * from "./fake-timers";
 export * from "./fields";
+export * from "./cleanup-policy";
 export * from "./client-file";
 export * from "./compare-text";
 export * from "./removed-variable";

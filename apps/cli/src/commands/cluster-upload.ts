@@ -3,7 +3,7 @@
 // progress.
 import { randomUUID } from "node:crypto";
 import { CliError, examples, type Session, wholeNumber } from "@moldau/admin-kit";
-import { isTrue } from "@moldau/base";
+import { isTrue, readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { Command } from "commander";
 
@@ -126,5 +126,7 @@ async function declinesBucket(admin: Admin, name: string): Promise<boolean> {
   const [enable, policy] = ["remote.storage.enable", "cleanup.policy"].map((key) =>
     entries.find((each) => each.name === key),
   );
-  return enable?.source === TOPIC_SOURCE && !isTrue(enable.value ?? undefined) && !policy?.value?.includes("compact");
+  return (
+    enable?.source === TOPIC_SOURCE && !isTrue(enable.value ?? undefined) && !readCleanupPolicy(policy?.value).compacts
+  );
 }

@@ -1,5 +1,6 @@
 // `moldau query` shows every record of a topic as a row. This warns when those are change events, or several versions of a key
 // in a compacted topic, because the user probably means the current rows.
+import { readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type Database, quoteName } from "./duckdb/database";
 import { identityOf } from "./duckdb/topic-view";
@@ -21,7 +22,8 @@ export async function oldVersionsWarning(
   if (isLatest) return undefined;
   // The query needs no permission to describe configs.
   const configs = await admin.describeConfigs({ type: "topic", name: topic }).catch(() => []);
-  if (!configs.some(({ name, value }) => name === "cleanup.policy" && value?.includes("compact"))) return undefined;
+  if (!configs.some(({ name, value }) => name === "cleanup.policy" && readCleanupPolicy(value).compacts))
+    return undefined;
   const [result] = await database.rows(
     `SELECT count(_key) > count(DISTINCT ${identityOf("_key", spool)}) FROM ${quoteName(topic)}`,
   );

@@ -4,6 +4,7 @@
 // time up to which all records are restored. Later checks use both to tell whether an application's offsets, state and output
 // agree.
 
+import { readCleanupPolicy } from "@moldau/base";
 import { isRepartitionTopic } from "@moldau/extensions";
 import { ConfigResourceType, GROUP_METADATA_TOPIC, type MetadataImage, type TopicImage } from "@moldau/metadata";
 import type { PartitionProgress, ProgressReport } from "@moldau/tiering";
@@ -73,7 +74,7 @@ export function compareWithProgress(
     const partitions = closed.map((_, partition) => partitionOf(topic, partition));
     const configs = image.configs(ConfigResourceType.TOPIC, topic.name);
     const isCompacted =
-      closed.some(({ found }) => found.isCompacted) || /compact/.test(configs.get("cleanup.policy") ?? "");
+      closed.some(({ found }) => found.isCompacted) || readCleanupPolicy(configs.get("cleanup.policy")).compacts;
     const isTiered =
       closed.some(({ found }) => found.isTiered) || /true/i.test(configs.get("remote.storage.enable") ?? "");
     return {

@@ -1,5 +1,5 @@
 // Derives the first metadata of a restored cluster from the state of the former cluster.
-import { NO_NODE, type NodeId, type Uuid, ZERO_UUID } from "@moldau/base";
+import { NO_NODE, type NodeId, readCleanupPolicy, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   clusterFeatures,
   ConfigResourceType,
@@ -135,7 +135,7 @@ export function restoredMetadata(
       records.push(record("ConfigRecord", { ...resource, name: TIERING, value: "true" }));
     } else if (!internal && found.some(({ isCompacted }) => isCompacted) && !found.some(isUncompacted)) {
       const policy = configs.get(POLICY) ?? former.configs(ConfigResourceType.BROKER, "").get(`log.${POLICY}`);
-      if (policy?.includes("compact")) continue;
+      if (readCleanupPolicy(policy).compacts) continue;
       records.push(record("ConfigRecord", { ...resource, name: POLICY, value: "compact" }));
       notes.add(`The topic ${resourceName} gets ${POLICY}=compact, because the bucket has it as a compacted topic.`);
     }

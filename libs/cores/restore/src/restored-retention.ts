@@ -2,6 +2,7 @@
 // does not have. The new cluster's defaults could then delete restored records, of which the bucket has the only copy. This
 // file gives such a topic settings of its own that keep them.
 
+import { readCleanupPolicy } from "@moldau/base";
 import { retentionForRestored } from "@moldau/health";
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 
@@ -40,7 +41,8 @@ export function protectRetention(
     former.configs(ConfigResourceType.BROKER, "").get(`log.${key}`);
   const configs = new Map<string, string>();
   const notes: string[] = [];
-  if (restoredSetting("cleanup.policy") === "compact") return { configs, notes };
+  const policy = restoredSetting("cleanup.policy");
+  if (readCleanupPolicy(policy).onlyCompacts) return { configs, notes };
 
   const defaultMs = limitOf(topicDefaults.get("retention.ms") ?? BUILT_IN_RETENTION_MS);
   const formerMs = partitions.reduce((max, { retentionMs }) => Math.max(max, limitOf(retentionMs)), 0);
@@ -62,8 +64,8 @@ export function protectRetention(
 
   if (
     partitions.some((each) => each.isTiered || isUncompacted(each)) &&
-    restoredSetting("cleanup.policy") === undefined &&
-    topicDefaults.get("cleanup.policy")?.includes("compact")
+    policy === undefined &&
+    readCleanupPolicy(topicDefaults.get("cleanup.policy")).compacts
   ) {
     configs.set("cleanup.policy", "delete");
     notes.push(`The topic ${name} gets cleanup.policy=delete, because this cluster's default would compact it.`);
@@ -71,7 +73,7 @@ export function protectRetention(
 
   const retentionMs = limitOf(configs.get("retention.ms") ?? restoredSetting("retention.ms") ?? defaultMs);
   const oldestMs = partitions.reduce((min, each) => (each.oldestMs < 0 ? min : Math.min(min, each.oldestMs)), Infinity);
-  const expires = restoredSetting("cleanup.policy")?.includes("delete") ?? partitions.some(isUncompacted);
+  const expires = policy === undefined ? partitions.some(isUncompacted) : readCleanupPolicy(policy).deletes;
   const longerMs = expires ? retentionForRestored({ retentionMs, ageMs: nowMs - oldestMs }) : undefined;
   if (longerMs !== undefined) {
     configs.set("retention.ms", String(longerMs));

@@ -1,5 +1,6 @@
 // The retention of the topics that queries write. A result keeps the timestamp of its input record, so a topic with a shorter
 // retention than its source would delete results whose input still exists.
+import { readCleanupPolicy } from "@moldau/base";
 import type { Source } from "@moldau/sql";
 import type { TopicConfigs } from "./ports";
 import type { Session } from "./session";
@@ -10,7 +11,9 @@ const durationOf = (ms: number) => (ms < 0 ? Infinity : ms);
 
 /** How long a topic keeps its records; Infinity if it is only compacted or has no time limit. */
 function keptMsOf({ values }: TopicConfigs): number {
-  return values["cleanup.policy"] === "compact" ? Infinity : durationOf(Number(values["retention.ms"] ?? 0));
+  return readCleanupPolicy(values["cleanup.policy"]).onlyCompacts
+    ? Infinity
+    : durationOf(Number(values["retention.ms"] ?? 0));
 }
 
 /** An entry is undefined if the topic's configs cannot be read, because a statement does not require that permission. */

@@ -53,7 +53,13 @@ export interface Topic extends TopicRow {
   /** The user's permissions on the topic, such as `describe-configs`. */
   operations: string[];
   /** The values are those of the topic's configuration. */
-  policy: { cleanup: string[]; retentionMs: string; retentionBytes: string } | null;
+  policy: {
+    cleanup: string[];
+    compacts: boolean;
+    deletes: boolean;
+    retentionMs: string;
+    retentionBytes: string;
+  } | null;
 }
 
 export interface NewTopic {

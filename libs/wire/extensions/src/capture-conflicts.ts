@@ -1,6 +1,6 @@
 // The explicit settings that a capture would not obey. The commands check them before they make a connector a capture.
 // The worker accepts them, because a capture stores some of these values itself.
-import { isTrue } from "@moldau/base";
+import { isTrue, readCleanupPolicy } from "@moldau/base";
 import { replacedByCapture } from "./capture-keys";
 
 type Keys = Readonly<Record<string, string>>;
@@ -52,6 +52,6 @@ export function overriddenInSinkOfCapture(config: Keys): string[] {
 export function retentionKeys(config: Keys): string[] {
   return Object.keys(config).filter((key) => {
     const group = /^(topic\.creation\.[^.]+)\.(cleanup\.policy|retention\.(ms|bytes))$/.exec(key)?.[1];
-    return group !== undefined && config[`${group}.cleanup.policy`]?.trim() !== "compact";
+    return group !== undefined && !readCleanupPolicy(config[`${group}.cleanup.policy`]).onlyCompacts;
   });
 }

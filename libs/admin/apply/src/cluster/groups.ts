@@ -3,7 +3,7 @@
 //
 // A queue is a share group with a topic of the same name and a dead-letter topic. Its options are stored as keys of the group's
 // configuration, so a KafkaGroup and a KafkaQueue with one name must not set the same key.
-import { KafkaError } from "@moldau/base";
+import { KafkaError, readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type Change, type Fields, fieldsFrom, keyOf, type Resource } from "../planner/resource";
 import { type Driver, ignoring, newValues } from "./driver";
@@ -111,7 +111,7 @@ export function queueDriver(admin: Admin, declared: ReadonlyMap<string, Resource
       const policy =
         declared.get(keyOf({ type: "topic", name }))?.fields["cleanup.policy"] ??
         (await topicConfig(name))?.find((entry) => entry.name === "cleanup.policy")?.value;
-      if (policy?.includes("compact"))
+      if (readCleanupPolicy(policy).compacts)
         throw new Error("its topic is compacted, which deletes jobs; declare cleanup.policy: delete");
       const values = { ...change.declared!.fields, ...newValues(change) };
       if (!(QUEUE_KEYS.backoffMs in all) && (values.backoffMs !== "0" || values.orderByKey === "true")) {

@@ -2,7 +2,7 @@
 // ACLs. A resource's `fields` are compared with the cluster, its `initial` values are only used when it is written, and `at` is
 // its place in the file, for error messages.
 import { isCaptureName, parseDatabaseUrl, parsePolicyRule, sourceKeys } from "@moldau/admin-kit";
-import { topicNameProblem } from "@moldau/base";
+import { readCleanupPolicy, topicNameProblem } from "@moldau/base";
 import {
   asCapture,
   convertersOf,
@@ -89,7 +89,7 @@ const expanders: Expanders = {
     } = document;
     const { attempts, backoffMs, orderByKey, replicas } = spec;
     const topic = topicOf(metadata.name, document);
-    if (topic.fields["cleanup.policy"]?.includes("compact")) {
+    if (readCleanupPolicy(topic.fields["cleanup.policy"]).compacts) {
       throw errorAt(
         at("spec", "config", "cleanup.policy"),
         "compaction deletes the jobs of a queue; remove cleanup.policy",

@@ -3,6 +3,7 @@
 //
 // A capture is a change capture connector whose topics are compacted and kept equal to their tables, so turning a plain
 // connector into one can delete records. A copy (`moldau connect copy`) is a source and a sink that replicate a database.
+import { readCleanupPolicy } from "@moldau/base";
 import { isCapture, keysThatKeepRows, retentionKeys } from "@moldau/extensions";
 import type { Change, Difference, Fields, Observed, Resource, ResourceName, Risk } from "./resource";
 
@@ -35,14 +36,13 @@ export function risksOfTopic(differences: readonly Difference[], { fields, inher
   ) {
     risks.push(loss("with fewer replicas, the records survive fewer failures"));
   }
-  const retentionKeysByPolicy = {
-    delete: ["retention.ms", "retention.bytes"],
-    compact: ["delete.retention.ms", "min.compaction.lag.ms"],
-  };
-  for (const [policy, keys] of Object.entries(retentionKeysByPolicy)) {
-    if (!(after("cleanup.policy") ?? "delete").includes(policy)) continue;
-    if (!(before("cleanup.policy") ?? "delete").includes(policy))
-      risks.push(loss(`the policy ${policy} removes records`));
+  const policies = [
+    { policy: "delete", effect: "deletes", keys: ["retention.ms", "retention.bytes"] },
+    { policy: "compact", effect: "compacts", keys: ["delete.retention.ms", "min.compaction.lag.ms"] },
+  ] as const;
+  for (const { policy, effect, keys } of policies) {
+    if (!readCleanupPolicy(after("cleanup.policy"))[effect]) continue;
+    if (!readCleanupPolicy(before("cleanup.policy"))[effect]) risks.push(loss(`the policy ${policy} removes records`));
     // An unknown value is NaN, and counts as lower.
     const lowered = keys.filter((key) => changed.has(key) && !(limit(after(key)) >= limit(before(key))));
     risks.push(...lowered.map((key) => loss(`a lower ${key} (${after(key) ?? "the default"}) deletes records`)));

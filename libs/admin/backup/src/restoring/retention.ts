@@ -1,5 +1,5 @@
 // Keeps the target's retention from deleting restored records.
-import { KafkaError } from "@moldau/base";
+import { KafkaError, readCleanupPolicy } from "@moldau/base";
 import type { Admin, ConfigEntry } from "@moldau/client";
 import { retentionForRestored } from "@moldau/workloads";
 import { unless } from "../backup-error";
@@ -24,7 +24,7 @@ export function protectingConfigs(
   const keepsLess = (key: string): boolean => {
     const inherited = inheritedValue(entries, key);
     if (inherited === undefined) return false;
-    if (key === "cleanup.policy") return inherited.includes("compact");
+    if (key === "cleanup.policy") return readCleanupPolicy(inherited).compacts;
     const limit = Number(inherited);
     return limit >= 0 && (key === "retention.bytes" || limit < Number(BUILT_IN["retention.ms"]));
   };
@@ -50,7 +50,7 @@ export function keepingLimits(
   sizeBytes: number,
 ): Record<string, string> {
   const inForce = (key: keyof typeof BUILT_IN) => valueOf(key) ?? BUILT_IN[key];
-  if (!inForce("cleanup.policy").includes("delete")) return {};
+  if (!readCleanupPolicy(inForce("cleanup.policy")).deletes) return {};
   // Retention deletes from the start of a log, so the first file decides. Records without a timestamp age from the restore on.
   const oldestMs = partitions
     .map(({ files }) => files[0]?.oldestTimestampMs ?? -1)

@@ -3,6 +3,7 @@
 //
 // A backup is not atomic. A topic or group is `exact` if it did not change while the backup read its offsets. The snapshot's
 // `activity` lists those that did.
+import { readCleanupPolicy } from "@moldau/base";
 import { STOPPED_BY_RESTORE } from "@moldau/extensions";
 import {
   ALWAYS,
@@ -60,7 +61,7 @@ export async function reviewSnapshot(
     return {
       name,
       partitions: saved?.partitions.length ?? 0,
-      isCompacted: saved?.configs["cleanup.policy"]?.includes("compact") ?? false,
+      isCompacted: readCleanupPolicy(saved?.configs["cleanup.policy"]).compacts,
       isEmpty: saved !== undefined && filesOf([saved]).length === 0,
       isCopied: saved !== undefined,
       exact: saved && activity && !activity.topics.includes(name) ? ALWAYS : NEVER,

@@ -1,6 +1,7 @@
 // Makes a backup. Each run adds a snapshot, which lists the cluster's settings, the groups' offsets and the record files of
 // each partition. Files of earlier snapshots are used again. While records are copied, a checkpoint lists the files so far, so
 // that an interrupted run can continue.
+import { readCleanupPolicy } from "@moldau/base";
 import {
   type Admin,
   type ClientOptions,
@@ -171,7 +172,7 @@ async function planTopics(
     const config = valuesOf(entries);
     // Old files of a compacted topic are not reused: a tombstone that was written and removed between two backups would leave its
     // key alive in them.
-    const ageMsMax = config["cleanup.policy"]?.includes("compact")
+    const ageMsMax = readCleanupPolicy(config["cleanup.policy"]).compacts
       ? Number(config["delete.retention.ms"]) / 2
       : Infinity;
     topics.push({

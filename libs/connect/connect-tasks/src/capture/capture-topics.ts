@@ -1,6 +1,7 @@
 // Creates and configures the topics of a capture. A capture is a source connector that keeps one compacted topic equal to each
 // table of a database. One more topic holds its commit marks: records with the end offsets of the table topics after a commit
 // of the database.
+import { readCleanupPolicy } from "@moldau/base";
 import { commitsTopicOf, type CommitMark, parseCommitMark } from "@moldau/extensions";
 import { forEachLimited } from "@moldau/timers";
 import type { Connector } from "../connector/connector";
@@ -91,7 +92,7 @@ export async function prepareTopics(
     scope.usesTopic(name);
     if (!existing.has(name)) return ensureTopic(admin, settings);
     // A principal that may not see the settings can still run the topics that it has created.
-    if ((policies?.get(name) ?? "compact") !== "compact" || adopted.has(name))
+    if (!readCleanupPolicy(policies?.get(name) ?? "compact").onlyCompacts || adopted.has(name))
       return void (await alter(name, settings.configs));
     const found = retentions?.get(name);
     const wanted = settings.configs[DELETE_RETENTION];

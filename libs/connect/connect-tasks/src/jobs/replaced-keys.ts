@@ -1,5 +1,6 @@
 // A source's dead letter has no offset in its topic, but it has the time at which its record would have been written. Where a key
 // identifies a row, a later record with that key has replaced the letter.
+import { readCleanupPolicy } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import type { Connector } from "../connector/connector";
 import { contextOf } from "../connector/dead-letters";
@@ -62,5 +63,5 @@ async function targetOf({ transform, codec }: Connector, original: IncomingRecor
 async function hasRows({ plugin, admin }: Connector, name: string): Promise<boolean> {
   if (plugin.kind === "source" && plugin.openTable) return true;
   const entries = await unlessForbidden(admin.describeConfigs({ type: "topic", name }));
-  return entries?.some((entry) => entry.name === "cleanup.policy" && entry.value?.includes("compact")) ?? false;
+  return readCleanupPolicy(entries?.find((entry) => entry.name === "cleanup.policy")?.value).compacts;
 }

@@ -1,6 +1,6 @@
 // A sink may buffer records for a long time, for example to write large files. If the topic's retention deletes such a record
 // first, a crash would lose it. This finds the partitions whose buffered records the sink should write now.
-import { hasCode, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError, readCleanupPolicy } from "@moldau/base";
 import type { TopicPartition } from "@moldau/connect";
 import type { Connector } from "../connector/connector";
 import { messageOf, sentence } from "../connector/failures";
@@ -55,7 +55,7 @@ export class RetentionWatch {
     try {
       const entries = await admin.describeConfigs({ type: "topic", name });
       const values = new Map(entries.map(({ name, value }) => [name, value]));
-      const deletes = values.get("cleanup.policy")?.includes("delete") ?? true;
+      const { deletes } = readCleanupPolicy(values.get("cleanup.policy"));
       const limit = (key: string) => (deletes && Number(values.get(key)) >= 0 ? Number(values.get(key)) : Infinity);
       return { retention: { ms: limit("retention.ms"), bytes: limit("retention.bytes") }, refreshMs: REFRESH_MS };
     } catch (error) {

@@ -1,6 +1,5 @@
-import { isTrue } from "@moldau/base";
+import { isTrue, readCleanupPolicy } from "@moldau/base";
 import type { Config, StringKey } from "../config";
-import { splitList } from "../definitions/definition";
 
 type Values = ReadonlyMap<string, string>;
 
@@ -51,7 +50,7 @@ export function tieredTopicProblem(
   }
   const defaults = config.topicDefaults();
   const inForce = (key: string) => values.get(key) ?? defaults.get(key);
-  if (splitList(inForce("cleanup.policy") ?? "delete").includes("compact")) {
+  if (readCleanupPolicy(inForce("cleanup.policy")).compacts) {
     return "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty list.";
   }
   const isReadOnly = isOn(values, "remote.log.copy.disable");

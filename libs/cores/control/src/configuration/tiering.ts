@@ -1,4 +1,4 @@
-import { isTrue } from "@moldau/base";
+import { isTrue, readCleanupPolicy } from "@moldau/base";
 import {
   bucketClaimOf,
   type MetadataImage,
@@ -25,5 +25,5 @@ export function usesBucket(
     image.configs(ConfigResourceType.TOPIC, topic).get("cleanup.policy") ??
     image.configs(ConfigResourceType.BROKER, "").get("log.cleanup.policy") ??
     settings.topicDefaults.get("cleanup.policy");
-  return topic === SHARE_GROUP_STATE_TOPIC || (policy?.includes("compact") ?? false);
+  return topic === SHARE_GROUP_STATE_TOPIC || readCleanupPolicy(policy).compacts;
 }

@@ -8,7 +8,7 @@
  * are copied to a new "saved" topic, which passes through the states above. The frozen topic is then truncated and moves to
  * copying, or is replaced by a new one.
  */
-import { atOnce, DEFAULT_REPLICAS, KafkaError, type Uuid, ZERO_UUID } from "@moldau/base";
+import { atOnce, DEFAULT_REPLICAS, KafkaError, readCleanupPolicy, type Uuid, ZERO_UUID } from "@moldau/base";
 import {
   applyRecords,
   ConfigResourceType,
@@ -197,7 +197,7 @@ function addTopic(context: MirrorContext, mirror: Mirror, { topic, replaces }: C
       : topic.name === mirror.options.schemaTopic && !isReadOnly(mirrored);
   if (!mayReplace) return outdated;
   const removal = removeTopicRecords(context, existing.id);
-  const isCompacted = topic.configs["cleanup.policy"]?.includes("compact");
+  const isCompacted = readCleanupPolicy(topic.configs["cleanup.policy"]).compacts;
   const configs = { ...ownConfigs(image, topic.name, (key) => isTieringConfig(key) && !isCompacted), ...topic.configs };
   const isSameTopic = mirrored?.sourceTopicId === topic.sourceTopicId;
   // The topic already exists here, so it may keep its violations.

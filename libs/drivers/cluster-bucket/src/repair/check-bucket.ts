@@ -2,6 +2,7 @@
 // cluster), the state (that cluster's uploaded metadata, stored twice), and then each partition. The action `verify` only
 // reports, `repair` rebuilds what can be derived from other objects, and `accept-loss` also gives up what cannot.
 
+import { readCleanupPolicy } from "@moldau/base";
 import { ConfigResourceType, imageOf, isInternalTopic, type MetadataImage, retainedTopicsOf } from "@moldau/metadata";
 import { BucketError, lostEndFinder } from "@moldau/restore";
 import { bucketPartitionOf, remoteSizeOf } from "@moldau/tiering";
@@ -96,7 +97,7 @@ export async function checkBucket(check: BucketCheck): Promise<CheckReport> {
  * is lost, or has no `origin`, does not show its mode. After a wrong `true`, a restore would compact the records of a tiered topic.
  */
 export function isCopied(topic: string, configs: ReadonlyMap<string, string>): boolean {
-  return isInternalTopic(topic) || configs.get("cleanup.policy")?.includes("compact") === true;
+  return isInternalTopic(topic) || readCleanupPolicy(configs.get("cleanup.policy")).compacts;
 }
 
 /** Checks the owner and both copies of the state. Returns undefined if a controller has changed them meanwhile. */

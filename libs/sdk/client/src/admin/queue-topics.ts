@@ -1,5 +1,5 @@
 // The topics of a job queue: the one with its jobs, and the one with its dead letters.
-import { KafkaError } from "@moldau/base";
+import { KafkaError, readCleanupPolicy } from "@moldau/base";
 import { DEDUPLICATION_KEY, QUEUE_TOPIC_CONFIGS, TIMESTAMP_TYPE_KEY } from "@moldau/extensions";
 import type { ConfigEntry, QueueOptions } from "../api";
 import { isClientError, KafkaClientError } from "../client-error";
@@ -134,7 +134,7 @@ async function ensureTopic(
   const resource = { type: "topic", name: topic.name } as const;
   const entries = await cluster.retry(() => describeConfigs(cluster, resource));
   const config = new Map(entries.map((entry) => [entry.name, entry]));
-  if (config.get("cleanup.policy")?.value?.includes("compact"))
+  if (readCleanupPolicy(config.get("cleanup.policy")?.value).compacts)
     throw invalid(`the topic ${topic.name} is compacted, which deletes jobs; set its cleanup.policy to delete`);
   if (Object.keys(required).some((key) => config.get(key)?.value !== required[key]))
     await alterConfigs(cluster, resource, required);

@@ -1,3 +1,4 @@
+import { readCleanupPolicy } from "@moldau/base";
 import { type Admin, type TopicDescription, withoutAddingReplicas } from "@moldau/client";
 import { splitList } from "@moldau/config";
 import { ownerTitle, type Topic, type TopicLoad, type TopicRow } from "@moldau/console-api";
@@ -80,8 +81,11 @@ export const topicReads: Readers<"topics" | "topic" | "partitions"> = {
 async function policyOf(admin: Admin, name: string): Promise<Topic["policy"]> {
   const entries = await admin.describeConfigs({ type: "topic", name });
   const valueOf = (key: string) => entries.find((entry) => entry.name === key)?.value ?? "";
+  const { compacts, deletes } = readCleanupPolicy(valueOf("cleanup.policy"));
   return {
     cleanup: splitList(valueOf("cleanup.policy")),
+    compacts,
+    deletes,
     retentionMs: valueOf("retention.ms"),
     retentionBytes: valueOf("retention.bytes"),
   };

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from "node:timers/promises";
-import { DEFAULT_REPLICAS, hasCode, KafkaError } from "@moldau/base";
+import { DEFAULT_REPLICAS, hasCode, KafkaError, readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 
 export interface TopicLayout {
@@ -30,7 +30,7 @@ export async function ensureCompactedTopic(layout: TopicLayout): Promise<number>
   }
   const configs = await admin.describeConfigs({ type: "topic", name });
   const policy = configs.find((config) => config.name === "cleanup.policy")?.value;
-  if (policy === "compact" && (existing === 1 || partitions !== undefined)) return existing;
+  if (readCleanupPolicy(policy).onlyCompacts && (existing === 1 || partitions !== undefined)) return existing;
   // Retention would delete state that is still in use, and several partitions have no common order.
   const needed = `${partitions === undefined ? "one partition and " : ""}cleanup.policy=compact`;
   throw new Error(`the topic ${name} has ${existing} partitions and cleanup.policy=${policy}; it needs ${needed}`);

@@ -1,4 +1,4 @@
-import type { Uuid } from "@moldau/base";
+import { readCleanupPolicy, type Uuid } from "@moldau/base";
 import type { MirrorStop } from "@moldau/extensions";
 import { copiedConfigsOf, type MetadataImage, mirroredTopicOf } from "@moldau/metadata";
 import type { LocalCluster } from "../local-cluster";
@@ -11,7 +11,7 @@ const SHORTEST_MS = 60_000;
 /** Returns how long the source keeps tombstones and transaction markers; undefined unless it compacts the topic. */
 export function deleteRetentionMs(image: MetadataImage, topicId: Uuid): number | undefined {
   const configs = copiedConfigsOf(image, topicId);
-  if (!configs["cleanup.policy"]?.includes("compact")) return undefined;
+  if (!readCleanupPolicy(configs["cleanup.policy"]).compacts) return undefined;
   return Math.max(SHORTEST_MS, Number(configs["delete.retention.ms"] ?? KAFKA_DEFAULT_MS));
 }
 

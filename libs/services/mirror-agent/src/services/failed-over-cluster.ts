@@ -2,7 +2,7 @@
 // or connector inconsistent. A restore from a backup has the same problem, so this file describes the cluster in the form that
 // the restore's check takes. `exact` is the period during which the source had exactly the local content, and `completeMs` the
 // time up to which the copy is complete.
-import { addTo } from "@moldau/base";
+import { addTo, readCleanupPolicy } from "@moldau/base";
 import { decompress } from "@moldau/compression";
 import {
   belongsToSource,
@@ -91,7 +91,7 @@ async function describeTopic(local: LocalCluster, topic: TopicImage, storedCompl
   return {
     name: topic.name,
     partitions: refs.length,
-    isCompacted: copiedConfigsOf(image, topic.id)["cleanup.policy"]?.includes("compact") ?? false,
+    isCompacted: readCleanupPolicy(copiedConfigsOf(image, topic.id)["cleanup.policy"]).compacts,
     isEmpty: states.every(({ end }) => end?.endOffset === 0),
     isCopied: true,
     exact: overlapOf(partitions.map(({ exact }) => exact)),

@@ -2,7 +2,7 @@
 // source lacks. The topic is "frozen" (closed to writes) first. This file finds where the two logs diverge, at the latest at
 // the "handover" (the offset of the takeover), and saves the later records in a separate topic. The topic is then truncated
 // there or, if that is not safe, replaced. Every step follows from the logs and the metadata, so any gateway can continue it.
-import { KafkaError } from "@moldau/base";
+import { KafkaError, readCleanupPolicy } from "@moldau/base";
 import { hasStateTopicName, type MirrorHandover } from "@moldau/extensions";
 import {
   bucketClaimOf,
@@ -91,7 +91,8 @@ function truncationOffsets(
   const { image } = session.local;
   if (ranges.length > TRUNCATED_PARTITIONS_MAX) return [];
   const own = image.configs(ConfigResourceType.TOPIC, topic.name);
-  const isCompacted = [own.get("cleanup.policy"), atSource.configs["cleanup.policy"]].join().includes("compact");
+  const policies = [own.get("cleanup.policy"), atSource.configs["cleanup.policy"]];
+  const isCompacted = policies.some((policy) => readCleanupPolicy(policy).compacts);
   if (!isCompacted && bucketClaimOf(image) === undefined) return ranges.map((range) => range?.commonEnd ?? -1);
   // A replica knows only its own compactions, and not those of a replica from which it was rebuilt.
   const hasSameReplicas = mirroredTopicOf(image, topic.id)!.partitionChanges === partitionChangesOf(topic);
@@ -174,7 +175,7 @@ async function isDamaged({ local }: Session, { id, partitions }: TopicImage): Pr
 async function lacksHistory({ local, source }: Session, { topic, atSource }: FrozenTopic): Promise<boolean> {
   const partitions = partitionsOf(topic);
   const [states, starts] = await Promise.all([local.describe(partitions), source.offsets(partitions, "start")]);
-  const retentionMs = atSource.configs["cleanup.policy"]?.includes("delete")
+  const retentionMs = readCleanupPolicy(atSource.configs["cleanup.policy"]).deletes
     ? Number(atSource.configs["retention.ms"])
     : -1;
   const expiredMs = retentionMs >= 0 ? local.context.clock.nowMs() - retentionMs : -Infinity;

@@ -1,7 +1,7 @@
 // A "view copy" is a connector that keeps SQL views as tables in PostgreSQL. This file reads one page of a view's topic for it,
 // and returns the latest row or deletion of each key, in PostgreSQL's text format. If compaction has left gaps, the page also
 // has the time for which tombstones are kept.
-import { hasCode, KafkaError } from "@moldau/base";
+import { hasCode, KafkaError, readCleanupPolicy } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import type { ViewCells, ViewChanges, ViewRange } from "@moldau/extensions";
 import { ValueError } from "@moldau/rows";
@@ -61,7 +61,7 @@ async function fetchPage({ topic }: Source, offset: number, { admin }: ViewCopyH
     const [earliest = offset] = (await admin.listOffsets([at], "earliest")).values();
     if (earliest <= offset) throw new HttpError(409, `The topic ${topic} ends before offset ${offset}.`);
     const policy = (await admin.topicConfigValues([topic], "cleanup.policy")).get(topic);
-    if (policy?.includes("delete"))
+    if (policy !== undefined && readCleanupPolicy(policy).deletes)
       throw new HttpError(
         409,
         `Retention has deleted rows of the topic ${topic}. Drop its view and the topic, and create the view again.`,

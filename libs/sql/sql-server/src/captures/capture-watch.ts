@@ -2,7 +2,7 @@
 // if not. A capture is a managed connector that regularly writes commit marks, which list its topics. A topic without a mark is
 // written by an ordinary connector. For such a topic, a periodic check looks for a failed connector, and for records that
 // retention has deleted.
-import { shellWord, timerMs } from "@moldau/base";
+import { readCleanupPolicy, shellWord, timerMs } from "@moldau/base";
 import { MARK_INTERVAL_MS } from "@moldau/extensions";
 import type { Source } from "@moldau/sql";
 import type { CommandStore } from "../commands/command-store";
@@ -106,7 +106,7 @@ export class CaptureWatch {
       partitions.flatMap(({ topic, partition }) => (starts!.get(`${topic}-${partition}`)! > 0 ? topic : [])),
     );
     const policies = await admin.topicConfigValues([...moved], "cleanup.policy");
-    const shortened = [...moved].filter((topic) => policies.get(topic) !== "compact");
+    const shortened = [...moved].filter((topic) => !readCleanupPolicy(policies.get(topic)).onlyCompacts);
     const { workloads = [] } = (shortened.length > 0 ? await admin.describeWorkloads() : undefined) ?? {};
     for (const topic of topics) this.shortened.delete(topic);
     for (const topic of shortened)

@@ -1,6 +1,7 @@
 // Checks whether a view can continue with its state. It cannot if it runs as a single task and a topic has gained partitions, or if
 // it has stood still for so long that compaction may have removed tombstones that it has not read. The leader then replaces its
 // query with a new one, which reads the sources from the beginning.
+import { readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { StoredQuery } from "../commands/service-state";
 import { describeExisting } from "./start-offsets";
@@ -32,7 +33,8 @@ export async function checkView(query: StoredQuery, admin: Admin): Promise<strin
     "cleanup.policy",
   );
   for (const { topic } of checked) {
-    if (!policies.get(topic)?.includes("compact") || !(await mayHaveMissedDeletes(admin, query, topic))) continue;
+    if (!readCleanupPolicy(policies.get(topic)).compacts || !(await mayHaveMissedDeletes(admin, query, topic)))
+      continue;
     const reason = `compaction may have removed deletes from ${topic} that it had not read`;
     if (!(await hasAllInput(admin, query)))
       return `The view may have surplus rows, because ${reason}. It is not computed again, because retention has deleted other records of its sources.`;
@@ -50,7 +52,7 @@ export async function hasAllInput(admin: Admin, { sources }: StoredQuery): Promi
     "cleanup.policy",
   );
   const expiring = inputs
-    .filter(({ topic }) => policies.get(topic) !== "compact")
+    .filter(({ topic }) => !readCleanupPolicy(policies.get(topic)).onlyCompacts)
     .flatMap(({ topic, partitions }) => Array.from({ length: partitions }, (_, partition) => ({ topic, partition })));
   const starts = expiring.length === 0 ? [] : [...(await admin.listOffsets(expiring, "earliest")).values()];
   return starts.every((start) => start === 0);

@@ -1,7 +1,7 @@
 // The shared graph is one graph of operators in which the leader computes the views of captured tables together. It has no
 // changelogs, so it must be able to compute a view again from the topics alone. This file decides whether a new view can run in
 // it, and periodically moves the existing views that qualify.
-import { hasCode, KafkaError, timerMs } from "@moldau/base";
+import { hasCode, KafkaError, readCleanupPolicy, timerMs } from "@moldau/base";
 import { commandOf, quoteName, type Source, type ViewPlan } from "@moldau/sql";
 import { type TopologyOptions, viewPlanOf } from "@moldau/sql-engine";
 import type { CommitMarks } from "../captures/commit-marks";
@@ -133,7 +133,7 @@ export class Admission {
       if (!hasCode(error, KafkaError.TOPIC_AUTHORIZATION_FAILED)) throw error;
     });
     if (!policies) return "the server may not read the configurations of its topics";
-    const expiring = names.find((name) => policies.get(name) !== "compact");
+    const expiring = names.find((name) => !readCleanupPolicy(policies.get(name)).onlyCompacts);
     return expiring && `the cleanup.policy of topic ${expiring} is not compact`;
   }
 

@@ -1,6 +1,7 @@
 // Checks the topics of shared views. These views have no changelogs, and are computed again from their sources after a restart,
 // so each topic must be compacted, have one partition, and keep its id. An `OutdatedView` error makes the leader give the view
 // a new query, with changelogs.
+import { readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import { type Catalog, quoteName } from "@moldau/sql";
 import type { StoredQuery } from "../commands/service-state";
@@ -52,7 +53,7 @@ export function objectionTo(
 export async function requireCompaction(admin: Admin, query: StoredQuery): Promise<void> {
   const policies = await admin.topicConfigValues(topicsOf(query), "cleanup.policy");
   for (const [topic, policy] of policies)
-    if (policy !== "compact") throw new OutdatedView(`topic ${topic} is no longer only compacted`);
+    if (!readCleanupPolicy(policy).onlyCompacts) throw new OutdatedView(`topic ${topic} is no longer only compacted`);
 }
 
 /** The graph does not know the commits of a view with changelogs. @throws OutdatedView */

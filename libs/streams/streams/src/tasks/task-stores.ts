@@ -4,7 +4,7 @@
 // a store's entries to a changelog that lacks them, because logging was turned on later or the changelog was truncated.
 
 import { createHash } from "node:crypto";
-import { assert } from "@moldau/base";
+import { assert, readCleanupPolicy } from "@moldau/base";
 import type { IncomingRecord } from "@moldau/client";
 import type { ChangelogOffsets, TaskState } from "@moldau/state-store";
 import type { ByteStore, OutputRecord, StorePlan } from "@moldau/topology";
@@ -422,7 +422,7 @@ function hashOf(id: string): number {
 function lossIn({ store, start, end, committedEnd = 0 }: Log, hasLocalState: boolean): string | undefined {
   if (committedEnd > end)
     return `ends at offset ${end} instead of ${committedEnd}, so store ${store.name} lacks its last updates`;
-  const neverExpires = store.changelog?.configs["cleanup.policy"] === "compact";
+  const neverExpires = readCleanupPolicy(store.changelog?.configs["cleanup.policy"]).onlyCompacts;
   const hasLostKeys = neverExpires ? start > 0 : committedEnd > 0 && start >= committedEnd;
   return hasLostKeys && !hasLocalState
     ? `starts at offset ${start}, so store ${store.name} may lack earlier keys`

@@ -1,5 +1,6 @@
 // What a topic's configuration makes its brokers reject. A rejection by the broker ends the transaction of all
 // topologies, and is repeated at each restart; a rejection here is the failure of one record.
+import { readCleanupPolicy } from "@moldau/base";
 import { compress } from "@moldau/compression";
 import { buildBatch, Codec, type RecordDraft } from "@moldau/record-batch";
 import { type OutputRecord, toBytes } from "@moldau/topology";
@@ -21,7 +22,7 @@ export function outputRulesOf(configs: ReadonlyMap<string, string | null>): Outp
   const checksTime = configs.get("message.timestamp.type") !== "LogAppendTime";
   return {
     bytesMax: limit("max.message.bytes"),
-    needsKey: configs.get("cleanup.policy")?.includes("compact") === true,
+    needsKey: readCleanupPolicy(configs.get("cleanup.policy")).compacts,
     pastMsMax: checksTime ? limit("message.timestamp.before.max.ms") : Infinity,
     futureMsMax: checksTime ? limit("message.timestamp.after.max.ms") : Infinity,
   };

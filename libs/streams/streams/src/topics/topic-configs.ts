@@ -1,4 +1,5 @@
-import { hasCode, KafkaError } from "@moldau/base";
+import { isDeepStrictEqual } from "node:util";
+import { hasCode, KafkaError, readCleanupPolicy } from "@moldau/base";
 import type { Admin } from "@moldau/client";
 import type { InternalTopic } from "@moldau/topology";
 import type { StreamsWarning } from "../api/status";
@@ -22,7 +23,8 @@ export async function readConfigs(admin: Admin, name: string): Promise<TopicConf
 
 /** How long a tombstone stays in the topic at least. */
 export function tombstoneMsOf(configs: TopicConfigs): number {
-  if (configs.get("cleanup.policy")?.includes("compact") === false) return Infinity;
+  // A policy that cannot be read may be compaction.
+  if (!readCleanupPolicy(configs.get("cleanup.policy") ?? "compact").compacts) return Infinity;
   return Number(configs.get("delete.retention.ms") ?? TOMBSTONE_MS);
 }
 
@@ -35,7 +37,7 @@ export async function fitConfigs(
   // A topic gets a wrong policy, for example, when a producer creates it automatically.
   const policy = found.get("cleanup.policy");
   const expected = configs["cleanup.policy"];
-  if (policy && expected && normalized(policy) !== normalized(expected)) {
+  if (policy && expected && !isDeepStrictEqual(readCleanupPolicy(policy), readCleanupPolicy(expected))) {
     warn(
       "TOPICS",
       `The internal topic ${name} has cleanup.policy=${policy}, and may lose records. Set it to ${expected}.`,
@@ -54,13 +56,6 @@ export async function fitConfigs(
     );
     warn("TOPICS", `The changelog ${name} has ${key}=${actual}, but its store needs ${needs}. ${outcome}`);
   }
-}
-
-function normalized(policy: string): string {
-  return policy
-    .split(/\s*,\s*/)
-    .sort()
-    .join();
 }
 
 function durationOf(value: string): number {

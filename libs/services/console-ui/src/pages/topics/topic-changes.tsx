@@ -96,7 +96,7 @@ function AddKey({ names, onAdd }: { names: string[]; onAdd: (name: string) => vo
 
 export function TopicChanges({ topic: found }: { topic: Topic }) {
   const { name: topic, partitions, records, policy } = found;
-  const isOnlyCompacted = policy !== null && !policy.cleanup.includes("delete");
+  const isOnlyCompacted = policy !== null && !policy.deletes;
   const loss = (records ?? 0) > 1 ? `all ${count(records)} records` : "all records";
   return (
     <>

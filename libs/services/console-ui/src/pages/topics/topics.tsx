@@ -96,8 +96,8 @@ const partitionColumns: Column<PartitionRow>[] = [
 const consumerColumns = groupList.columns.filter(({ title }) => title !== "Topics");
 
 /** Time and size limit the log only if old segments are deleted. */
-function retentionOf({ cleanup, retentionMs, retentionBytes }: NonNullable<Topic["policy"]>): string {
-  if (!cleanup.includes("delete")) return cleanup.includes("compact") ? "latest per key" : "no limit";
+function retentionOf({ compacts, deletes, retentionMs, retentionBytes }: NonNullable<Topic["policy"]>): string {
+  if (!deletes) return compacts ? "latest per key" : "no limit";
   const limits = [
     retentionMs !== "-1" && (printQuantity(retentionMs, { unit: "ms", unlimited: null }) ?? `${retentionMs} ms`),
     !retentionBytes.startsWith("-") &&
