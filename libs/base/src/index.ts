@@ -30,6 +30,7 @@ export * from "./java-regex/re2-syntax";
 export * from "./kafka-error";
 export * from "./md5";
 export * from "./murmur2";
+export * from "./node-reports";
 export * from "./offset-history";
 export * from "./packed-rows";
 export * from "./misspelled-key";

@@ -9,5 +9,5 @@ export { type SampleOptions, SampledSum } from "./sampled-sum";
 export { throttleTimeMs } from "./throttle-time";
 export { TokenBucket } from "./token-bucket";
 export { QuotaShares } from "./quota-shares";
-export { SHARE_INTERVAL_MS, ShareLedger } from "./share-ledger";
+export { ShareLedger } from "./share-ledger";
 export type { QuotaShare } from "./quota-share";

@@ -1,7 +1,8 @@
+import { LEDGER_REPORT_MS } from "@moldau/base";
 import { ExpiringClients } from "./expiring";
 import { QuotaShare } from "./quota-share";
 import type { AppliedQuota } from "./quota-table";
-import { type Demand, SHARE_INTERVAL_MS } from "./share-ledger";
+import type { Demand } from "./share-ledger";
 
 type LimitedQuota = AppliedQuota & { readonly limit: number };
 
@@ -35,7 +36,7 @@ export class QuotaShares {
 
   /** Ends a reporting interval. Returns what to request from the controller, with the shares that take its grants. */
   demands(nowMs: number): (Demand & { readonly share: QuotaShare })[] {
-    const intervalMs = Math.max(SHARE_INTERVAL_MS, nowMs - (this.reportedMs ?? nowMs));
+    const intervalMs = Math.max(LEDGER_REPORT_MS, nowMs - (this.reportedMs ?? nowMs));
     this.reportedMs = nowMs;
     const demands = [];
     for (const [key, clients] of this.byKey) {

@@ -1,12 +1,4 @@
-/** How often a gateway reports its demands. */
-export const SHARE_INTERVAL_MS = 1_000;
-/**
- * A new ledger grants nothing for this long. Otherwise the first gateway to report would get the shares that the others still
- * hold.
- */
-const LEARNING_MS = 2 * SHARE_INTERVAL_MS;
-/** The shares of a gateway that is silent for this long go to the others. */
-const EXPIRY_MS = 5 * SHARE_INTERVAL_MS;
+import { NodeReports } from "@moldau/base";
 
 /** The part of a quota that a gateway wants, from 0 to 1. */
 export interface Demand {
@@ -23,19 +15,21 @@ export interface Grant {
 
 /** The active controller's record of which gateway wants how much of each quota. It is rebuilt from reports after a failover. */
 export class ShareLedger {
-  private readonly reports = new Map<number, { readonly atMs: number; readonly wanted: ReadonlyMap<string, number> }>();
+  private readonly reports: NodeReports<ReadonlyMap<string, number>>;
 
-  constructor(private readonly startedMs: number) {}
+  constructor(startedMs: number) {
+    this.reports = new NodeReports(startedMs);
+  }
 
   /** Replaces a gateway's demands. Returns a grant for each in their order, or none if the gateway is to keep its shares. */
   report(gatewayId: number, demands: readonly Demand[], nowMs: number): Grant[] {
     const { reports } = this;
-    for (const [id, { atMs }] of reports) if (nowMs - atMs >= EXPIRY_MS) reports.delete(id);
-    reports.set(gatewayId, { atMs: nowMs, wanted: new Map(demands.map(({ quota, fraction }) => [quota, fraction])) });
-    if (nowMs - this.startedMs < LEARNING_MS) return [];
+    reports.set(gatewayId, new Map(demands.map(({ quota, fraction }) => [quota, fraction])), nowMs);
+    if (reports.isLearning(nowMs)) return [];
+    const gateways = reports.current(nowMs);
     return demands.map(({ quota, fraction }) => {
       const all: number[] = [];
-      for (const { wanted } of reports.values()) if (wanted.has(quota)) all.push(wanted.get(quota)!);
+      for (const wanted of gateways.values()) if (wanted.has(quota)) all.push(wanted.get(quota)!);
       return { fraction: fairShare(fraction, all), gateways: all.length };
     });
   }

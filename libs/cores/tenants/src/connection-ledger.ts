@@ -1,12 +1,7 @@
 // Enforces a tenant's limit on connections across all gateways. Each gateway reports its open and its waiting connections to
 // the active controller, which decides how many of the waiting ones are admitted.
 
-/** How often a gateway reports all of its counts. */
-export const COUNT_INTERVAL_MS = 1_000;
-/** A new ledger decides nothing for this long, because it does not know what the other gateways hold. */
-const LEARNING_MS = 2 * COUNT_INTERVAL_MS;
-/** The connections of a gateway that is silent for this long no longer count. */
-const EXPIRY_MS = 5 * COUNT_INTERVAL_MS;
+import { NodeReports } from "@moldau/base";
 
 /** The connections of one tenant at one gateway. */
 export interface ConnectionCount {
@@ -25,15 +20,16 @@ export interface ConnectionReport {
 
 /** The active controller's count of each tenant's connections at each gateway. It is rebuilt from reports after a failover. */
 export class ConnectionLedger {
-  private readonly gateways = new Map<number, { atMs: number; open: Map<string, number> }>();
+  private readonly reports: NodeReports<Map<string, number>>;
 
-  constructor(private readonly startedMs: number) {}
+  constructor(startedMs: number) {
+    this.reports = new NodeReports(startedMs);
+  }
 
   /** Returns each tenant's open connections at all gateways. */
   totals(nowMs: number): Map<string, number> {
     const totals = new Map<string, number>();
-    for (const { atMs, open } of this.gateways.values()) {
-      if (nowMs - atMs >= EXPIRY_MS) continue;
+    for (const open of this.reports.current(nowMs).values()) {
       for (const [tenant, count] of open) totals.set(tenant, (totals.get(tenant) ?? 0) + count);
     }
     return totals;
@@ -48,20 +44,20 @@ export class ConnectionLedger {
     limitOf: (tenant: string) => number | undefined,
     nowMs: number,
   ): number[] {
-    const { gateways } = this;
-    for (const [id, { atMs }] of gateways) if (nowMs - atMs >= EXPIRY_MS) gateways.delete(id);
-    const openByTenant = (isComplete ? undefined : gateways.get(nodeId)?.open) ?? new Map<string, number>();
-    gateways.set(nodeId, { atMs: nowMs, open: openByTenant });
+    const { reports } = this;
+    const openByTenant = (isComplete ? undefined : reports.current(nowMs).get(nodeId)) ?? new Map<string, number>();
+    reports.set(nodeId, openByTenant, nowMs);
+    const gateways = reports.current(nowMs);
     const admitted = counts.map(({ tenant, open, waiting }) => {
       openByTenant.set(tenant, open);
       if (waiting === 0) return 0;
       let room = limitOf(tenant) ?? Infinity;
-      for (const gateway of gateways.values()) room -= gateway.open.get(tenant) ?? 0;
+      for (const gateway of gateways.values()) room -= gateway.get(tenant) ?? 0;
       const granted = Math.max(0, Math.min(waiting, room));
       openByTenant.set(tenant, open + granted);
       return granted;
     });
-    return nowMs - this.startedMs < LEARNING_MS ? [] : admitted;
+    return reports.isLearning(nowMs) ? [] : admitted;
   }
 }
 

@@ -82,5 +82,6 @@ export { within } from "@moldau/timers";
 export { reportWaiting } from "./process/report-waiting";
 export { storeWorkloadChanges } from "./store-workload-changes";
 export { entryChecksum } from "@moldau/metadata-observer";
+export { LedgerExchange } from "./ledger-exchange";
 export { TenantMeter } from "./tenant-meter";
 export type { ActivityReport, GatewayClients } from "./console/cluster-activity";

@@ -1,4 +1,4 @@
-import { timerMs } from "@moldau/base";
+import { LEDGER_REPORT_MS } from "@moldau/base";
 import type { HealthFinding, Tenant } from "@moldau/extensions";
 import type { MetadataImage } from "@moldau/metadata";
 import { finding } from "@moldau/problems";
@@ -12,9 +12,9 @@ import {
   tenantOwning,
   tenantsOf,
 } from "@moldau/tenants";
+import { LedgerExchange } from "./ledger-exchange";
 import type { RoleContext } from "./role";
 
-const REPORT_MS = 1_000;
 /** Without a limit, the amount is only displayed, so it is reported less often. */
 const UNLIMITED_REPORT_MS = 5_000;
 /** The health check reports a rejection for this long, unless the tenant is below its limit again. */
@@ -36,10 +36,9 @@ export class TenantMeter {
   /** The time of each tenant's last rejection. */
   readonly #rejectedMs = new Map<string, number>();
   readonly #rejections;
+  readonly #exchange: LedgerExchange;
   readonly #unsubscribe: () => void;
   #tenants: object | undefined;
-  #timer: NodeJS.Timeout | undefined;
-  #isReporting = false;
   /** Whether any tenant has this limit. */
   isLimited = false;
 
@@ -54,6 +53,10 @@ export class TenantMeter {
       "tenant",
       "limit",
     ]);
+    this.#exchange = new LedgerExchange(context, {
+      deadlineMs: LEDGER_REPORT_MS,
+      fallback: `this node enforces the tenants' ${TENANT_LIMIT_OPTIONS[limit]} with the last known usage of other nodes`,
+    });
     this.#unsubscribe = context.observer.subscribe((_delta, image) => this.#follow(image));
     context.facts?.provide(() => ({ findings: this.#findings() }));
   }
@@ -93,7 +96,7 @@ export class TenantMeter {
 
   stop(): void {
     this.#unsubscribe();
-    clearInterval(this.#timer);
+    this.#exchange.stop();
   }
 
   #isAtLimit({ name, limits }: Tenant): boolean {
@@ -111,28 +114,20 @@ export class TenantMeter {
       this.#rejectedMs.delete(name);
       this.context.telemetry.metrics.forget("tenant", name);
     }
-    clearInterval(this.#timer);
+    this.#exchange.stop();
     if (existing.length === 0) return;
-    const report = () => void this.#report();
-    this.#timer = setInterval(report, timerMs(this.isLimited ? REPORT_MS : UNLIMITED_REPORT_MS)).unref();
-    report();
+    this.#exchange.repeat(this.isLimited ? LEDGER_REPORT_MS : UNLIMITED_REPORT_MS, () => this.#report());
+    void this.#report();
   }
 
   async #report(): Promise<void> {
-    if (this.#isReporting) return;
-    const { nodeId, observer, peers, telemetry } = this.context;
+    if (this.#exchange.isSending) return;
+    const { nodeId, observer, peers } = this.context;
     this.#own = new Map(this.measure(observer.image));
     const own = [{ limit: this.limit, amounts: Array.from(this.#own, ([tenant, value]) => ({ tenant, value })) }];
-    this.#isReporting = true;
-    try {
-      const call = { traceparent: "", deadlineMs: REPORT_MS, callerNodeId: nodeId };
-      const [totals] = (await peers.controller().exchangeTenantUsage({ nodeId, own }, call)).elsewhere;
-      if (totals) this.#elsewhere = new Map(totals.amounts.map(({ tenant, value }) => [tenant, value]));
-    } catch (error) {
-      telemetry.log.debug({ err: error }, "failed to report the usage of tenants");
-    } finally {
-      this.#isReporting = false;
-    }
+    const reply = await this.#exchange.send((call) => peers.controller().exchangeTenantUsage({ nodeId, own }, call));
+    const totals = reply?.elsewhere[0];
+    if (totals) this.#elsewhere = new Map(totals.amounts.map(({ tenant, value }) => [tenant, value]));
   }
 
   #findings(): HealthFinding[] {

@@ -34,6 +34,7 @@ import { pausedMs, rateLimited } from "@moldau/telemetry";
 import { type Balancer, startBalancer } from "./balancer/start-balancer";
 import { tenantChanges } from "./change-tenants";
 import { workloadChanges } from "./change-workloads";
+import { ledgers } from "./ledgers";
 import { startAutoJoin } from "./nodes/auto-join";
 import { metadataDisk } from "./metadata-disk";
 import { ClusterIdentity, DataDirectoryError } from "./cluster-id";
@@ -66,7 +67,6 @@ import { type Quorum, type QuorumOptions, QuorumStorageError, startQuorum, Voter
 import { kraftVersionRecords, quorumConfigOf, type QuorumConfig, quorumTimingOf } from "./quorum-config";
 import { mirrorChanges } from "./change-mirror";
 import { publishSettings } from "./publish-settings";
-import { quotaDivision } from "./quota-shares";
 import { LeaderRecovery } from "./replicas/leader-recovery";
 import { RecentReplies } from "./recent-replies";
 import { RollCall } from "./replicas/roll-call";
@@ -74,7 +74,6 @@ import { surveyLogs } from "./replicas/survey-logs";
 import { startSnapshots } from "./metadata/snapshots";
 import { reportUncleanElections } from "./unclean-elections";
 import { watchMetadata } from "./metadata/watch-metadata";
-import { tenantLedgers } from "./tenant-ledgers";
 
 /**
  * The controller role keeps the metadata of the cluster in a replicated log. The active controller makes all decisions. Every controller
@@ -469,10 +468,9 @@ function controllerService(
     }),
     recoverReply: (request) => replies.recover(request),
     changeMirror: replies.keep(ChangeMirrorReply, mirrorChanges(handling, quorum, log)),
-    ...tenantLedgers(quorum, metadata, clock),
+    ...ledgers(quorum, metadata, clock),
     changeTenant: replies.keep(ChangeTenantReply, tenantChanges(handling, quorum)),
     changeWorkloads: workloadChanges(handling, quorum),
-    divideQuotas: quotaDivision(quorum, clock),
     reportClientLoad: clientBalancing(context, parts),
     watchMetadata: (request, { signal }) => watchMetadata(source, request, signal),
   };

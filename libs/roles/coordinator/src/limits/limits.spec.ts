@@ -37,7 +37,7 @@ function node(records: ReturnType<typeof tenant>[], settings: Record<string, str
       image,
       subscribe: (listener: (delta: null, image: MetadataImage) => void) => (listener(null, image), () => undefined),
     },
-    peers: { controller: () => ({ exchangeTenantUsage: () => Promise.resolve({ elsewhere: totals }) }) },
+    peers: { controller: () => ({ exchangeTenantUsage: () => Promise.resolve({ errorCode: 0, elsewhere: totals }) }) },
     facts: { provide: (source: (typeof sources)[number]) => sources.push(source) },
   } as unknown as RoleContext<"coordinator">;
   const findings = async () => (await Promise.all(sources.map((source) => source()))).flatMap((each) => each.findings);

@@ -1,15 +1,13 @@
 import { createHash } from "node:crypto";
-import { KafkaError, kafkaErrorName, timerMs } from "@moldau/base";
-import type { RoleContext } from "@moldau/host";
-import { type QuotaShares, SHARE_INTERVAL_MS } from "@moldau/quotas";
+import { LEDGER_REPORT_MS } from "@moldau/base";
+import { LedgerExchange, type RoleContext } from "@moldau/host";
+import type { QuotaShares } from "@moldau/quotas";
 import type { Cell } from "@moldau/telemetry";
 import { countLiveNodes } from "../live-nodes";
 
 const SCOPE = "moldau.quota.scope";
 /** Longer names are hashed: clients choose their ids, and must not be able to make a report too large. */
 const NAME_LENGTH_MAX = 128;
-/** A controller failover takes fewer attempts, and needs no warning. */
-const FAILURES_BEFORE_WARNING = 5;
 
 /**
  * Lets a quota apply to all gateways together. Each gateway regularly reports its *demand*, the fraction of each quota that
@@ -19,11 +17,9 @@ const FAILURES_BEFORE_WARNING = 5;
 export class ClusterQuotas {
   private readonly failures: Cell;
   private readonly stopFollowing: () => void;
-  private timer: NodeJS.Timeout | undefined;
-  private isReporting = false;
+  private readonly exchange: LedgerExchange;
   private hasTenantRates = false;
   private hadDemands = false;
-  private failuresInRow = 0;
 
   constructor(
     private readonly context: Pick<
@@ -34,13 +30,17 @@ export class ClusterQuotas {
   ) {
     const help = "Reports of the use of cluster-wide quotas that no active controller accepted.";
     this.failures = context.telemetry.metrics.counter("moldau_gateway_quota_report_failures_total", help).cell();
+    this.exchange = new LedgerExchange(context, {
+      deadlineMs: 3 * LEDGER_REPORT_MS,
+      fallback: "this gateway keeps its shares of cluster-wide quotas",
+    });
     this.stopFollowing = context.config.onChange([SCOPE], () => this.followScope());
     this.followScope();
   }
 
   stop(): void {
     this.stopFollowing();
-    clearInterval(this.timer);
+    this.exchange.stop();
   }
 
   followTenants(hasRates: boolean): void {
@@ -50,11 +50,11 @@ export class ClusterQuotas {
   }
 
   private followScope(): void {
-    clearInterval(this.timer);
+    this.exchange.stop();
     this.shares.enabled = this.context.config.string(SCOPE) === "cluster";
     if (!this.shares.enabled && !this.hasTenantRates) return;
     this.countGateways();
-    this.timer = setInterval(() => void this.report(), timerMs(SHARE_INTERVAL_MS)).unref();
+    this.exchange.repeat(LEDGER_REPORT_MS, () => this.report());
   }
 
   private countGateways(): void {
@@ -62,36 +62,17 @@ export class ClusterQuotas {
   }
 
   private async report(): Promise<void> {
-    if (this.isReporting) return;
+    if (this.exchange.isSending) return;
     const { nodeId, clock, peers } = this.context;
     this.countGateways();
     const wanted = this.shares.demands(clock.monotonicMs());
     // One empty report releases the last shares.
     if (wanted.length === 0 && !this.hadDemands) return;
     this.hadDemands = wanted.length > 0;
-    this.isReporting = true;
-    try {
-      const demands = wanted.map(({ quota, fraction }) => ({ quota: shortened(quota), fraction }));
-      const call = { traceparent: "", deadlineMs: 3 * SHARE_INTERVAL_MS, callerNodeId: nodeId };
-      const { errorCode, grants } = await peers.controller().divideQuotas({ nodeId, demands }, call);
-      if (errorCode !== KafkaError.NONE) return this.failed(kafkaErrorName(errorCode));
-      this.failuresInRow = 0;
-      grants.forEach((grant, i) => (wanted[i]!.share.grant = grant));
-    } catch (error) {
-      this.failed((error as Error).message);
-    } finally {
-      this.isReporting = false;
-    }
-  }
-
-  private failed(reason: string): void {
-    this.failures.value++;
-    if (++this.failuresInRow !== FAILURES_BEFORE_WARNING) return;
-    this.context.telemetry.log.warn(
-      { reason },
-      "this gateway keeps its shares of cluster-wide quotas, because no controller divides them: " +
-        "check that the quorum has a leader",
-    );
+    const demands = wanted.map(({ quota, fraction }) => ({ quota: shortened(quota), fraction }));
+    const reply = await this.exchange.send((call) => peers.controller().divideQuotas({ nodeId, demands }, call));
+    if (reply === undefined) this.failures.value++;
+    reply?.grants.forEach((grant, i) => (wanted[i]!.share.grant = grant));
   }
 }
 

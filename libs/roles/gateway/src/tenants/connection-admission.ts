@@ -1,6 +1,6 @@
-import { KafkaError, timerMs } from "@moldau/base";
-import type { RoleContext } from "@moldau/host";
-import { admittedAlone, type ConnectionCount, COUNT_INTERVAL_MS } from "@moldau/tenants";
+import { LEDGER_REPORT_MS } from "@moldau/base";
+import { LedgerExchange, type RoleContext } from "@moldau/host";
+import { admittedAlone } from "@moldau/tenants";
 import { sleep } from "@moldau/timers";
 import { countLiveNodes } from "../live-nodes";
 import type { TenantTraffic } from "./tenant-traffic";
@@ -19,22 +19,28 @@ export class ConnectionAdmission {
   private isCalling = false;
   private isReportDue = false;
   private hadConnections = false;
-  private timer: NodeJS.Timeout | undefined;
+  private isOn = false;
+  private readonly exchange: LedgerExchange;
 
   constructor(
-    private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "observer" | "peers">,
+    private readonly context: Pick<RoleContext<"gateway">, "nodeId" | "observer" | "peers" | "telemetry">,
     private readonly tenants: ReadonlyMap<string, TenantTraffic>,
-  ) {}
+  ) {
+    this.exchange = new LedgerExchange(context, {
+      deadlineMs: LEDGER_REPORT_MS,
+      fallback: "this gateway admits an equal part of each tenant's connections",
+    });
+  }
 
   /** Reports regularly while any tenant has a limit. */
   report(isOn: boolean): void {
-    if (isOn === (this.timer !== undefined)) return;
-    clearInterval(this.timer);
-    const due = () => {
+    if (isOn === this.isOn) return;
+    this.isOn = isOn;
+    if (!isOn) return this.exchange.stop();
+    this.exchange.repeat(LEDGER_REPORT_MS, () => {
       this.isReportDue = true;
-      void this.runCalls();
-    };
-    this.timer = isOn ? setInterval(due, timerMs(COUNT_INTERVAL_MS)).unref() : undefined;
+      return this.runCalls();
+    });
   }
 
   /** `decide` must count an admitted connection before it returns. */
@@ -78,23 +84,15 @@ export class ConnectionAdmission {
       open: each.connections,
       waiting: waiting.get(each)?.length ?? 0,
     }));
-    const admitted = await this.askController(counts, isComplete);
+    const { nodeId, peers } = this.context;
+    const reply = await this.exchange.send((call) =>
+      peers.controller().admitConnections({ nodeId, counts, isComplete }, call),
+    );
     const gateways = Math.max(1, countLiveNodes(this.context.observer.image, "gateway"));
     tenants.forEach((tenant, i) => {
-      const room = admitted[i] ?? admittedAlone(counts[i]!, { limit: tenant.limits.connections ?? Infinity, gateways });
+      const room =
+        reply?.admitted[i] ?? admittedAlone(counts[i]!, { limit: tenant.limits.connections ?? Infinity, gateways });
       waiting.get(tenant)?.forEach((decide, position) => decide(position < room));
     });
-  }
-
-  /** Returns an empty result if no controller has decided. */
-  private async askController(counts: ConnectionCount[], isComplete: boolean): Promise<number[]> {
-    const { nodeId, peers } = this.context;
-    try {
-      const call = { traceparent: "", deadlineMs: COUNT_INTERVAL_MS, callerNodeId: nodeId };
-      const { errorCode, admitted } = await peers.controller().admitConnections({ nodeId, counts, isComplete }, call);
-      return errorCode === KafkaError.NONE ? admitted : [];
-    } catch {
-      return [];
-    }
   }
 }

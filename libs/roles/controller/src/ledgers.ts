@@ -1,5 +1,6 @@
 import { type Clock, KafkaError } from "@moldau/base";
 import type { ControllerDefinition, TenantAmounts, TenantUsageRequest } from "@moldau/contracts";
+import { ShareLedger } from "@moldau/quotas";
 import type { Service } from "@moldau/rpc";
 import {
   type Amounts,
@@ -14,17 +15,19 @@ import type { Quorum } from "./quorum";
 
 const MEASURED = Object.keys(MEASURED_BY) as MeasuredAmount[];
 
-/** Sums up in memory what the tenants use at all nodes, and admits their new connections up to the limits. */
-export function tenantLedgers(
+/**
+ * Keeps the limits that hold across nodes, from memory: it divides quotas among the gateways, admits tenants' connections, and sums
+ * up what tenants use. Each ledger has a method of its own, so that a waiting connection is never held up by a large report, and a
+ * broker or coordinator is not authorized to claim a gateway's connections or quotas.
+ */
+export function ledgers(
   quorum: Pick<Quorum, "isActive" | "leaderId" | "onLeadership">,
   metadata: Pick<MetadataLog, "image">,
   clock: Pick<Clock, "monotonicMs">,
-): Pick<Service<typeof ControllerDefinition>, "admitConnections" | "exchangeTenantUsage"> {
-  let connections = new ConnectionLedger(clock.monotonicMs());
-  let usage = new UsageLedger(clock.monotonicMs());
+): Pick<Service<typeof ControllerDefinition>, "divideQuotas" | "admitConnections" | "exchangeTenantUsage"> {
+  let { shares, connections, usage } = emptyLedgers(clock.monotonicMs());
   quorum.onLeadership(() => {
-    connections = new ConnectionLedger(clock.monotonicMs());
-    usage = new UsageLedger(clock.monotonicMs());
+    ({ shares, connections, usage } = emptyLedgers(clock.monotonicMs()));
   });
   const limitOf = (tenant: string) => tenantNamed(metadata.image, tenant)?.limits.connections;
   const status = () => ({
@@ -50,6 +53,11 @@ export function tenantLedgers(
   }
 
   return {
+    divideQuotas: ({ nodeId, demands }) =>
+      Promise.resolve({
+        grants: quorum.isActive ? shares.report(nodeId, demands, clock.monotonicMs()) : [],
+        ...status(),
+      }),
     admitConnections: (request) =>
       Promise.resolve({
         admitted: quorum.isActive ? connections.report(request, limitOf, clock.monotonicMs()) : [],
@@ -58,6 +66,10 @@ export function tenantLedgers(
     exchangeTenantUsage: (request) =>
       Promise.resolve({ elsewhere: quorum.isActive ? exchange(request) : [], ...status() }),
   };
+}
+
+function emptyLedgers(nowMs: number) {
+  return { shares: new ShareLedger(nowMs), connections: new ConnectionLedger(nowMs), usage: new UsageLedger(nowMs) };
 }
 
 function listed(limit: string, totals: Amounts | undefined): TenantAmounts[] {
