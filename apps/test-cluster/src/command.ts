@@ -1,9 +1,9 @@
 import { Command, CommanderError, InvalidArgumentError } from "commander";
 import { formatAddress, nearestName, splitAddress } from "@moldau/base";
+import { testkit } from "@moldau/cluster-api";
 import type { TestClusterOptions } from "@moldau/testkit";
 import { addOperationCommands } from "./flags/operation-commands";
 import { addFlags } from "./flags/schema-flags";
-import { testkit } from "./generated/testkit";
 import { type Launch, runCluster } from "./run-cluster";
 import { UsageError } from "./usage-error";
 

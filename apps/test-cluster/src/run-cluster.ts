@@ -1,9 +1,7 @@
 import { formatAddress } from "@moldau/base";
+import { fromJson, loadApiServer, RemoteCluster, testkit } from "@moldau/cluster-api";
 import type { TestCluster, TestClusterOptions } from "@moldau/testkit";
-import { fromJson } from "./api/json-values";
-import { RemoteCluster } from "./api/remote-cluster";
 import { forwardServices } from "./forward-services";
-import { testkit } from "./generated/testkit";
 import { prepareCleanup } from "./life/cleanup";
 import { Lifetime } from "./life/lifetime";
 import { environmentOf, runCommand } from "./life/run-command";
@@ -30,7 +28,7 @@ export async function runCluster({ options, api, servicesHost, command }: Launch
   // The other commands need neither of these large modules.
   const [{ startCluster }, { listenForOperations, validate }] = await Promise.all([
     import("@moldau/testkit"),
-    import("./api/api-server.js"),
+    loadApiServer(),
   ]);
   try {
     // The other flags are checked when they are parsed.

@@ -8,7 +8,7 @@ import {
   type Parameter,
   type Schema,
   typesOf,
-} from "../../../apps/test-cluster/src/api/definition";
+} from "../../../libs/testing/cluster-api/src/definition";
 import { entryFiles, sourceOptions } from "./typescript-api";
 
 /** An object of the test's own process. */
@@ -29,13 +29,13 @@ const BYTES: Schema = {
 };
 const FAULT_ID: Schema = { type: "integer", description: "The id of the fault, for `faultHits` and `faultClear`." };
 
-/** The text of apps/test-cluster/src/generated/testkit.ts. */
+/** The text of libs/testing/cluster-api/src/generated/testkit.ts. */
 export function testClusterDefinition(): string {
   const file = join(dirname(entryFiles.get("moldau/testkit")!), "api.ts");
   const program = programOf(file);
   const json = JSON.stringify(new Describer(program.getTypeChecker()).define(program.getSourceFile(file)!), null, 2);
   return `// Generated from libs/testing/testkit/src/api.ts by npm run generate:manual. Do not edit.
-import type { Definition } from "../api/definition";
+import type { Definition } from "../definition";
 
 export const testkit: Definition = ${json.replace(/\[(\s+"\w+",?)+\s+\]/g, (list) => list.replace(/\s+/g, " "))};
 `;

@@ -29,7 +29,7 @@ function withSection(page: string, name: string, section: string): string {
 
 async function main(check: boolean): Promise<void> {
   // The command-line reference is made from this file, so it is written first and loaded afterwards.
-  write({ "../../apps/test-cluster/src/generated/testkit.ts": testClusterDefinition() }, check);
+  write({ "../../libs/testing/cluster-api/src/generated/testkit.ts": testClusterDefinition() }, check);
   const { cliPage } = await import("./cli.js");
   const pages = {
     ...typeScriptPages(),

@@ -28,10 +28,22 @@ it("stops, kills and starts the nodes of a shared cluster with TLS and SASL", as
     await expect(cluster.stopNode(leader)).rejects.toThrow("already stopped");
 
     // A fault outlives the process that was to apply it.
-    await cluster.failRequests({ api: "Produce", error: "INVALID_RECORD" });
+    const failed = await cluster.failRequests({ api: "Produce", error: "INVALID_RECORD" });
     await Promise.all([cluster.restartNode("gateway"), cluster.stopNode("coordinator")]);
     await expect(producer.send({ topic: "a", value: "2" })).rejects.toMatchObject({ code: KafkaError.INVALID_RECORD });
     expect(await cluster.waitForRecords("a", 1)).toHaveLength(1);
+
+    const endless = await cluster.delayRequests({ api: "DescribeConfigs", delayMs: 0.5, count: Infinity });
+    await plain.describeConfigs({ type: "topic", name: "a" });
+    await endless.clear();
+    await plain.describeConfigs({ type: "topic", name: "a" });
+    expect([failed.hits(), endless.hits()]).toEqual([1, 1]);
+    await expect(cluster.failRequests({ api: "Produce", error: "NOT_ENOUGH_REPLICA" as never })).rejects.toMatchObject({
+      code: "ERR_INVALID_ARG_VALUE",
+      message: expect.stringMatching(/^error must be .*did you mean NOT_ENOUGH_REPLICAS\?$/) as string,
+    });
+    const { url } = JSON.parse(process.env["TESTKIT_SHARED_CLUSTER"]!) as { url: string };
+    expect((await fetch(`${url}/describe`, { method: "POST" })).status).toBe(401);
 
     expect(await cluster.metrics()).not.toContain('role="coordinator"');
     await cluster.reset();

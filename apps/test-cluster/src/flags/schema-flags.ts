@@ -1,6 +1,6 @@
 // Flags for the fields of a schema, so that the command line has every option of the testkit.
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type Schema, typesOf } from "../api/definition";
+import { type Schema, typesOf } from "@moldau/cluster-api";
 
 /** Longer lists of names are not shown in the help. The testkit's error suggests the nearest name. */
 const CHOICES_MAX = 5;

@@ -32,6 +32,8 @@ export interface ListenOptions extends ServerOptions {
   readonly host: string;
   /** 0 selects a free port. */
   readonly port: number;
+  /** If false, the process can exit while the port has no connections. */
+  readonly keepsProcessAlive?: boolean;
 }
 
 export interface Listener extends Pick<HttpServer, "close" | "certificateDays"> {
@@ -63,6 +65,7 @@ export async function listen(options: ListenOptions): Promise<Listener> {
     if (failure.code === "EADDRINUSE") failure.message += "; stop the program that has this port, or choose another";
     throw failure;
   }
+  if (options.keepsProcessAlive === false) sockets.unref();
   sockets.on("error", (error) => options.onProblem?.(error));
   const { address: host, port } = sockets.address() as AddressInfo;
   return {

@@ -1,6 +1,5 @@
 import { createAdmin, type Admin, type ClientOptions } from "@moldau/client";
-import type { TestClientOptions, TestNode } from "./api";
-import type { FaultRule } from "./faults/fault-rule";
+import type { TestClientOptions, TestCluster, TestNode } from "./api";
 import type { ServiceUrls } from "./processes/services";
 
 /** What does not change while a cluster runs. It can be sent as JSON. */
@@ -10,27 +9,30 @@ export interface ClusterFacts extends ServiceUrls {
   readonly clientProblem?: string | undefined;
   readonly nodes: readonly TestNode[];
   readonly dataDir: string;
+  /** Where the faults of this run count their hits. */
+  readonly faultsDir: string;
   /** The options `apply` and `secretsDir`, as absolute paths. */
   readonly files: readonly string[];
   readonly secretsDir: string;
 }
 
-/** The operations that Kafka's protocol lacks. Arguments and results can be sent as JSON. */
-export interface ClusterControl {
-  stopNode(nodeId: number, how: "cleanly" | "kill"): Promise<void>;
+/** The operations that need the process that owns the cluster. The names of their options are already checked. */
+export interface ClusterControl extends Pick<
+  TestCluster,
+  | "settled"
+  | "reset"
+  | "cutConnections"
+  | "failRequests"
+  | "delayRequests"
+  | "advertiseExternally"
+  | "metrics"
+  | "restart"
+  | "stop"
+> {
+  stopNode(nodeId: number): Promise<void>;
+  killNode(nodeId: number): Promise<void>;
   startNode(nodeId: number): Promise<void>;
   restartNode(nodeId: number): Promise<void>;
-  addFault(rule: FaultRule): Promise<void>;
-  removeFault(id: string): Promise<void>;
-  cutConnections(filter: { clientId?: string | undefined }): Promise<number>;
-  /** Removes all faults, and starts the stopped nodes. */
-  recover(): Promise<void>;
-  advertiseExternally(addresses: readonly string[]): Promise<void>;
-  /** What the cluster has still to do; null if it has settled. */
-  unsettledReason(): Promise<string | null>;
-  metrics(): Promise<string>;
-  restart(): Promise<void>;
-  stop(): Promise<void>;
 }
 
 /** The prefix of the client ids of the testkit and its services, which faults do not affect. */

@@ -1,13 +1,17 @@
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { removedVariableProblem } from "@moldau/base";
 import { mergeMetrics, type NodePlan } from "@moldau/host";
 import { applyFiles } from "./actions/apply-files";
-import type { TestClusterOptions } from "./api";
+import { deleteEverything } from "./actions/reset";
+import { waitUntil } from "./actions/wait-until";
+import type { RequestFault, RequestSelector, TestClusterOptions, WaitOptions } from "./api";
 import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
 import { withExternalAddresses } from "./external-listener";
-import type { FaultRule } from "./faults/fault-rule";
+import { directoryOf, type FaultEffect, type FaultRule } from "./faults/fault-rule";
+import { delay, failure, faultOf, ruleOf } from "./faults/request-faults";
 import { checkOptions, clientProblemOf, planNodes } from "./plan-cluster";
 import { ChildRunner } from "./processes/child-runner";
 import { unsettledReason } from "./processes/progress";
@@ -29,7 +33,8 @@ const READY_MS = 20_000;
 export class LocalControl implements ClusterControl {
   facts!: ClusterFacts;
   readonly #dataDir: string;
-  readonly #faults = new Map<string, FaultRule>();
+  readonly #faults = new Map<number, FaultRule>();
+  #nextFaultId = 1;
   #sets: NodeSet[] = [];
   /** In a split cluster the services have their own process, so that they survive every node. */
   #services: Runner | undefined;
@@ -58,12 +63,12 @@ export class LocalControl implements ClusterControl {
     return control;
   }
 
-  async stopNode(nodeId: number, how: "cleanly" | "kill"): Promise<void> {
-    const set = this.#setOf(nodeId);
-    const { runner } = set;
-    if (runner === undefined) throw new Error(`node ${nodeId} is already stopped`);
-    set.runner = undefined;
-    await (how === "kill" ? runner.kill() : runner.close());
+  async stopNode(nodeId: number): Promise<void> {
+    await this.#takeRunner(nodeId).close();
+  }
+
+  async killNode(nodeId: number): Promise<void> {
+    await this.#takeRunner(nodeId).kill();
   }
 
   async startNode(nodeId: number): Promise<void> {
@@ -73,30 +78,34 @@ export class LocalControl implements ClusterControl {
   }
 
   async restartNode(nodeId: number): Promise<void> {
-    if (this.#setOf(nodeId).runner !== undefined) await this.stopNode(nodeId, "cleanly");
+    if (this.#setOf(nodeId).runner !== undefined) await this.stopNode(nodeId);
     await this.startNode(nodeId);
   }
 
-  async addFault(rule: FaultRule): Promise<void> {
-    this.#faults.set(rule.id, rule);
-    await this.#sendFaults();
+  async failRequests(fault: Parameters<ClusterControl["failRequests"]>[0]): Promise<RequestFault> {
+    return this.#addFault(fault, failure(fault));
   }
 
-  async removeFault(id: string): Promise<void> {
-    if (this.#faults.delete(id)) await this.#sendFaults();
+  async delayRequests(fault: Parameters<ClusterControl["delayRequests"]>[0]): Promise<RequestFault> {
+    return this.#addFault(fault, delay(fault));
   }
 
-  async cutConnections(filter: { clientId?: string | undefined }): Promise<number> {
+  async cutConnections(filter: { clientId?: string } = {}): Promise<number> {
     const counts = await Promise.all(this.#runners().map((runner) => runner.cutConnections(filter)));
     return counts.reduce((sum, count) => sum + count, 0);
   }
 
-  async recover(): Promise<void> {
+  async reset(): Promise<void> {
     if (this.#faults.size > 0) {
       this.#faults.clear();
       await this.#sendFaults();
     }
     await this.#afterEarlierStarts(() => this.#startSets(this.#sets.filter(({ runner }) => runner === undefined)));
+    // A connection that stayed open would keep the test runner of a shared cluster from exiting.
+    await using admin = ownAdmin(this.facts);
+    await deleteEverything(admin, this.facts);
+    // The start has printed the warnings.
+    await applyFiles(this.facts, () => undefined);
   }
 
   async advertiseExternally(addresses: readonly string[]): Promise<void> {
@@ -109,10 +118,12 @@ export class LocalControl implements ClusterControl {
     await this.restart();
   }
 
-  async unsettledReason(): Promise<string | null> {
-    if (this.#stopping !== undefined) throw new Error("the cluster is stopped");
-    const stopped = this.#sets.flatMap(({ plans, runner }) => (runner ? [] : plans.map(({ nodeId }) => nodeId)));
-    return unsettledReason(await Promise.all(this.#runners().map((runner) => runner.progress(stopped)))) ?? null;
+  async settled(options?: WaitOptions): Promise<void> {
+    await waitUntil(async () => {
+      if (this.#stopping !== undefined) throw new Error("the cluster is stopped");
+      const stopped = this.#sets.flatMap(({ plans, runner }) => (runner ? [] : plans.map(({ nodeId }) => nodeId)));
+      return unsettledReason(await Promise.all(this.#runners().map((runner) => runner.progress(stopped))));
+    }, options);
   }
 
   async metrics(): Promise<string> {
@@ -153,6 +164,8 @@ export class LocalControl implements ClusterControl {
       clientProblem: clientProblemOf(options),
       nodes: plans.map(({ nodeId, roles }) => ({ nodeId, roles })),
       dataDir: this.#dataDir,
+      // A data directory that is kept has the counts of earlier runs.
+      faultsDir: join(this.#dataDir, "faults", randomUUID()),
       files: [options.apply ?? []].flat().map((path) => resolve(path)),
       secretsDir: resolve(options.secretsDir ?? join(this.#dataDir, "secrets")),
     };
@@ -216,8 +229,27 @@ export class LocalControl implements ClusterControl {
     return this.#sets.flatMap(({ runner }) => runner ?? []);
   }
 
+  async #addFault(selector: RequestSelector, effect: FaultEffect): Promise<RequestFault> {
+    const rule = ruleOf(selector, effect);
+    const id = this.#nextFaultId++;
+    this.#faults.set(id, { ...rule, id, directory: directoryOf(this.facts.faultsDir, id) });
+    await this.#sendFaults();
+    return faultOf(this.facts, id, async () => {
+      if (this.#faults.delete(id)) await this.#sendFaults();
+    });
+  }
+
   async #sendFaults(): Promise<void> {
     await Promise.all(this.#runners().map((runner) => runner.setFaults([...this.#faults.values()])));
+  }
+
+  /** Marks a node as stopped, and returns the runner that the caller must end. */
+  #takeRunner(nodeId: number): Runner {
+    const set = this.#setOf(nodeId);
+    const { runner } = set;
+    if (runner === undefined) throw new Error(`node ${nodeId} is already stopped`);
+    set.runner = undefined;
+    return runner;
   }
 
   #setOf(nodeId: number): NodeSet {

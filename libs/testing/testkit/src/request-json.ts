@@ -6,7 +6,17 @@ export interface JsonRequest {
   readonly authorization?: string | undefined;
 }
 
-/** Uses `node:http`, because tests often mock `fetch`. Rejects unless the status is a success. */
+export class StatusError extends Error {
+  constructor(
+    call: string,
+    readonly status: number,
+    readonly body: string,
+  ) {
+    super(`${call} returned status ${status}: ${body}`);
+  }
+}
+
+/** Uses `node:http`, because tests often mock `fetch`. Rejects unless the status is a success. An empty response is undefined. */
 export function requestJson<T>(url: string, { method, body, authorization }: JsonRequest): Promise<T> {
   const headers = { "content-type": "application/json", ...(authorization && { authorization }) };
   return new Promise<string>((resolve, reject) => {
@@ -16,9 +26,9 @@ export function requestJson<T>(url: string, { method, body, authorization }: Jso
       response.on("data", (chunk: string) => (text += chunk));
       response.on("end", () => {
         if (response.statusCode! < 300) resolve(text);
-        else reject(new Error(`${method} ${url} returned status ${response.statusCode}: ${text}`));
+        else reject(new StatusError(`${method} ${url}`, response.statusCode!, text));
       });
     });
     sent.on("error", reject).end(body && JSON.stringify(body));
-  }).then((text) => JSON.parse(text || "null") as T);
+  }).then((text) => (text === "" ? undefined : JSON.parse(text)) as T);
 }

@@ -1,15 +1,11 @@
 import type { Admin } from "@moldau/client";
-import { applyFiles } from "./actions/apply-files";
 import { expireMember, waitForGroup } from "./actions/groups";
 import { makeJobsDue } from "./actions/jobs";
 import { leaderOf, moveLeader } from "./actions/leaders";
-import { deleteEverything } from "./actions/reset";
 import { createTopics, waitForRecords } from "./actions/topics";
-import { waitUntil } from "./actions/wait-until";
 import type { NodeSelector, TestCluster } from "./api";
 import { checked } from "./check-arguments";
 import { type ClusterControl, type ClusterFacts, ownAdmin, ownClientOptions } from "./control";
-import { addFault, delay, failure } from "./faults/add-fault";
 
 /** Combines the control of a cluster's processes with the operations that go through Kafka's protocol. */
 export function testClusterOf(facts: ClusterFacts, control: ClusterControl): TestCluster {
@@ -27,9 +23,9 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     throw new Error(`the cluster has no node ${selector}; its nodes are ${known}`);
   };
   const stoppedNodes = new Set<number>();
-  const stopNode = async (nodeId: number, how: "cleanly" | "kill"): Promise<void> => {
-    await control.stopNode(nodeId, how);
-    stoppedNodes.add(nodeId);
+  const stopping = async (node: NodeSelector, how: "stopNode" | "killNode"): Promise<void> => {
+    await control[how](idOf(node));
+    stoppedNodes.add(idOf(node));
   };
   const stop = async (): Promise<void> => {
     isStopped = true;
@@ -43,25 +39,18 @@ export function testClusterOf(facts: ClusterFacts, control: ClusterControl): Tes
     waitForRecords: async (topic, count, options) =>
       waitForRecords(admin(), { topic, count }, checked("waitForRecords", options)),
     waitForGroup: async (groupId, options) => waitForGroup(admin(), groupId, checked("waitForGroup", options)),
-    settled: async (options) =>
-      waitUntil(async () => (await control.unsettledReason()) ?? undefined, checked("settled", options)),
+    settled: async (options) => control.settled(checked("settled", options)),
     makeJobsDue: async (groupId) => makeJobsDue(admin(), ownClientOptions(facts), groupId),
-    async reset() {
-      await control.recover();
-      stoppedNodes.clear();
-      await deleteEverything(admin(), facts);
-      // The start has printed the warnings.
-      await applyFiles(facts, () => undefined);
-    },
-    stopNode: async (node) => stopNode(idOf(node), "cleanly"),
-    killNode: async (node) => stopNode(idOf(node), "kill"),
+    reset: () => control.reset().finally(() => stoppedNodes.clear()),
+    stopNode: (node) => stopping(node, "stopNode"),
+    killNode: (node) => stopping(node, "killNode"),
     startNode: async (node) => control.startNode(idOf(node)).then(() => void stoppedNodes.delete(idOf(node))),
     restartNode: async (node) => control.restartNode(idOf(node)).then(() => void stoppedNodes.delete(idOf(node))),
     leaderOf: async (topic, partition = 0) => leaderOf(admin(), { topic, partition }, stoppedNodes),
     moveLeader: async (topic, options) => moveLeader(admin(), topic, checked("moveLeader", options)),
     cutConnections: async (filter = {}) => control.cutConnections(checked("cutConnections", filter)),
-    failRequests: async (fault) => addFault({ control, dataDir }, checked("failRequests", fault), failure(fault)),
-    delayRequests: async (fault) => addFault({ control, dataDir }, checked("delayRequests", fault), delay(fault)),
+    failRequests: async (fault) => control.failRequests(checked("failRequests", fault)),
+    delayRequests: async (fault) => control.delayRequests(checked("delayRequests", fault)),
     expireMember: async (groupId, member) => expireMember(admin(), groupId, checked("expireMember", member)),
     advertiseExternally: (addresses) => control.advertiseExternally(addresses).then(() => stoppedNodes.clear()),
     metrics: () => control.metrics(),

@@ -8,7 +8,7 @@ export type FaultEffect =
 
 /** A fault of requests, as it is sent to every process that has a gateway. */
 export interface FaultRule {
-  readonly id: string;
+  readonly id: number;
   readonly api: ApiName;
   readonly clientId?: string | undefined;
   /** Undefined if there is no limit. */
@@ -46,7 +46,11 @@ export class HitCounter {
   }
 }
 
-export function hitsOf({ directory }: FaultRule): number {
+export function directoryOf(faultsDir: string, id: number): string {
+  return join(faultsDir, String(id));
+}
+
+export function hitsOf(directory: string): number {
   return statSync(join(directory, HITS_FILE), { throwIfNoEntry: false })?.size ?? 0;
 }
 

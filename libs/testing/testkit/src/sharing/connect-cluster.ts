@@ -1,7 +1,8 @@
-import type { TestCluster } from "../api";
+import type { RequestFault, TestCluster } from "../api";
+import { invalidArgument } from "../check-arguments";
 import type { ClusterControl } from "../control";
-import { type Outcome, resultOf } from "../processes/calls";
-import { requestJson } from "../request-json";
+import { faultOf } from "../faults/request-faults";
+import { requestJson, StatusError } from "../request-json";
 import { testClusterOf } from "../test-cluster";
 import { SHARED_VARIABLE, type SharedAddress } from "./shared-address";
 
@@ -17,23 +18,45 @@ export function connectCluster(): TestCluster {
   return connectTo(JSON.parse(address) as SharedAddress);
 }
 
+/** Only the control goes through the HTTP API. The other methods run in the test's process, whose consumers `waitForGroup` notifies. */
 export function connectTo({ url, authorization, facts }: SharedAddress): TestCluster {
-  const remote =
-    <T>(method: keyof ClusterControl) =>
-    async (...args: unknown[]): Promise<T> =>
-      resultOf(await requestJson<Outcome>(url, { method: "POST", authorization, body: { method, args } }));
+  const call = <Result = void>(operation: keyof ClusterControl | "faultClear", fields: object = {}): Promise<Result> =>
+    requestJson<Result>(`${url}/${operation}`, { method: "POST", authorization, body: asJson(fields) }).catch(
+      asThrownLocally,
+    );
+  const addFault = async (operation: "failRequests" | "delayRequests", fault: object): Promise<RequestFault> => {
+    const faultId = await call<number>(operation, fault);
+    return faultOf(facts, faultId, () => call("faultClear", { faultId }));
+  };
   return testClusterOf(facts, {
-    stopNode: remote("stopNode"),
-    startNode: remote("startNode"),
-    restartNode: remote("restartNode"),
-    addFault: remote("addFault"),
-    removeFault: remote("removeFault"),
-    cutConnections: remote("cutConnections"),
-    recover: remote("recover"),
-    advertiseExternally: remote("advertiseExternally"),
-    unsettledReason: remote("unsettledReason"),
-    metrics: remote("metrics"),
-    restart: remote("restart"),
+    stopNode: (node) => call("stopNode", { node }),
+    killNode: (node) => call("killNode", { node }),
+    startNode: (node) => call("startNode", { node }),
+    restartNode: (node) => call("restartNode", { node }),
+    failRequests: (fault) => addFault("failRequests", fault),
+    delayRequests: (fault) => addFault("delayRequests", fault),
+    cutConnections: (filter) => call("cutConnections", filter),
+    settled: (options) => call("settled", options),
+    reset: () => call("reset"),
+    advertiseExternally: (addresses) => call("advertiseExternally", { addresses }),
+    metrics: () => call("metrics"),
+    restart: () => call("restart"),
     stop: () => Promise.resolve(),
   });
+}
+
+/** The API takes durations as whole numbers, and an infinite count as text. */
+function asJson(fields: object): object {
+  const converted = Object.entries(fields).map(([name, value]: [string, unknown]) => {
+    if (name.endsWith("Ms") && typeof value === "number")
+      return [name, Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER)];
+    return [name, value === Infinity ? "Infinity" : value];
+  });
+  return Object.fromEntries(converted) as object;
+}
+
+function asThrownLocally(error: unknown): never {
+  if (!(error instanceof StatusError)) throw error;
+  const { message } = JSON.parse(error.body) as { message: string };
+  throw error.status === 400 ? invalidArgument(message) : new Error(message);
 }

@@ -1,11 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
-import { json } from "node:stream/consumers";
+import { loadApiServer, RemoteCluster } from "@moldau/cluster-api";
 import type { TestCluster, TestClusterOptions } from "../api";
 import { LocalControl } from "../local-control";
-import { type Call, carryOut } from "../processes/calls";
+import { testClusterOf } from "../test-cluster";
 import { connectTo } from "./connect-cluster";
 import { SHARED_VARIABLE, type SharedAddress } from "./shared-address";
 
@@ -28,18 +25,18 @@ export function globalSetup(
       { keepsProcessAlive: false },
     );
     const authorization = `Bearer ${randomBytes(24).toString("base64url")}`;
-    const server = createServer((request, response) => {
-      if (request.headers.authorization === authorization) void respond(control, request, response);
-      else response.writeHead(401, { connection: "close" }).end();
-    });
+    let listener: { close(graceMs: number): Promise<void> } | undefined;
     const stop = async (): Promise<void> => {
       delete process.env[SHARED_VARIABLE];
-      server.close();
+      await listener?.close(0);
       await control.stop();
     };
     try {
-      await once(server.listen(0, "127.0.0.1").unref(), "listening");
-      const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+      const { listenForOperations } = await loadApiServer();
+      const served = Promise.withResolvers<RemoteCluster>();
+      const api = { host: "127.0.0.1", port: 0, authorization, keepsProcessAlive: false };
+      const { url } = (listener = await listenForOperations(api, served.promise));
+      served.resolve(new RemoteCluster(testClusterOf(control.facts, control), url));
       const address: SharedAddress = { url, authorization, facts: control.facts };
       process.env[SHARED_VARIABLE] = JSON.stringify(address);
       const cluster = connectTo(address);
@@ -54,13 +51,4 @@ export function globalSetup(
     }
     return (stopPrevious = stop);
   };
-}
-
-async function respond(control: LocalControl, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  try {
-    response.end(JSON.stringify(await carryOut(control, (await json(request)) as Call)));
-  } catch {
-    // The test's process ended in the middle of its request.
-    response.destroy();
-  }
 }

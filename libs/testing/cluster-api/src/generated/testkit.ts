@@ -1,5 +1,5 @@
 // Generated from libs/testing/testkit/src/api.ts by npm run generate:manual. Do not edit.
-import type { Definition } from "../api/definition";
+import type { Definition } from "../definition";
 
 export const testkit: Definition = {
   "options": {

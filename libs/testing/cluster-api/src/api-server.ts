@@ -18,9 +18,19 @@ import type { RemoteCluster } from "./remote-cluster";
 
 const BODY_BYTES_MAX = 32 * 1024 * 1024;
 
+export interface ApiOptions {
+  readonly host: string;
+  readonly port: number;
+  /** Further host names under which callers reach the API. */
+  readonly names?: readonly string[];
+  /** The value of the Authorization header that every request must have. */
+  readonly authorization?: string;
+  readonly keepsProcessAlive?: boolean;
+}
+
 /** Opens the API's port. Requests wait for the cluster, so that a caller needs no retries once the port is open. */
 export function listenForOperations(
-  { names, ...address }: { host: string; port: number; names?: readonly string[] },
+  { names, authorization, ...address }: ApiOptions,
   cluster: Promise<RemoteCluster>,
 ): Promise<Listener> {
   const routes: Route[] = [
@@ -29,6 +39,8 @@ export function listenForOperations(
     ...operations.map((operation) => routeOf(operation, cluster)),
   ];
   const before = (request: IncomingMessage): void => {
+    if (authorization !== undefined && request.headers.authorization !== authorization)
+      throw new HttpError(401, "this cluster belongs to a test run; reach it with connectCluster()");
     rejectWebPages(request);
     rejectCrossSiteRequests(request, { names }, "pass it with --name");
     rejectUnknownPath(request, routes);

@@ -1,11 +1,19 @@
 import { BoundedMap } from "@moldau/base";
-import type { RequestFault, TestCluster } from "@moldau/testkit";
-import { testkit } from "../generated/testkit";
 import type { Parameter } from "./definition";
+import { testkit } from "./generated/testkit";
 import { fromJson, toJson } from "./json-values";
 import type { ApiOperation } from "./operations";
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/** What this file needs of the testkit's objects, besides the methods that the operations name. */
+interface TestCluster {
+  readonly bootstrap: readonly string[];
+}
+interface RequestFault {
+  readonly id: number;
+  hits(): number;
+}
 
 /** Beyond this number, older faults stay in effect until a reset, but their ids are forgotten. */
 const FAULTS_MAX = 10_000;
@@ -13,7 +21,6 @@ const FAULTS_MAX = 10_000;
 /** Carries out the operations of the API on a cluster of the testkit. Requests and results are JSON values. */
 export class RemoteCluster {
   readonly #faults = new BoundedMap<number, RequestFault>(FAULTS_MAX);
-  #nextFaultId = 1;
 
   constructor(
     private readonly cluster: TestCluster,
@@ -30,8 +37,8 @@ export class RemoteCluster {
   async call(operation: ApiOperation, request: unknown): Promise<unknown> {
     const result = await this.#resultOf(operation, fromJson(operation.request, request) as Fields);
     if (!isFault(result)) return toJson(result);
-    this.#faults.set(this.#nextFaultId, result);
-    return this.#nextFaultId++;
+    this.#faults.set(result.id, result);
+    return result.id;
   }
 
   #resultOf(operation: ApiOperation, fields: Fields): unknown {

@@ -1,11 +1,9 @@
-import { randomUUID } from "node:crypto";
-import { join } from "node:path";
 import { KafkaError, nearestName } from "@moldau/base";
 import type { RequestFault, RequestSelector, TestCluster } from "../api";
 import { invalidArgument } from "../check-arguments";
-import type { ClusterControl } from "../control";
+import type { ClusterFacts } from "../control";
 import { apiNames } from "./error-responses";
-import { type FaultEffect, hitsOf } from "./fault-rule";
+import { directoryOf, type FaultEffect, type FaultRule, hitsOf } from "./fault-rule";
 
 const errorNames = Object.keys(KafkaError).filter((name) => name !== "NONE");
 /** kafkajs and librdkafka still report errors under the names that Kafka had for them earlier. */
@@ -33,18 +31,22 @@ export function delay({ delayMs }: { delayMs: number }): FaultEffect {
   return { kind: "delay", delayMs: Math.min(delayMs, Number.MAX_SAFE_INTEGER) };
 }
 
-export async function addFault(
-  { control, dataDir }: { control: ClusterControl; dataDir: string },
+export function ruleOf(
   { api, clientId, count = 1 }: RequestSelector,
   effect: FaultEffect,
-): Promise<RequestFault> {
+): Omit<FaultRule, "id" | "directory"> {
   if (!apiNames.includes(api)) throw invalidArgument(`api must be one of ${apiNames.join(", ")}, but is ${api}`);
   if (count !== Infinity && !(Number.isInteger(count) && count > 0)) {
     throw invalidArgument(`count must be a positive whole number or Infinity, but is ${count}`);
   }
-  const id = randomUUID();
-  const directory = join(dataDir, "faults", id);
-  const rule = { id, api, clientId, count: count === Infinity ? undefined : count, effect, directory };
-  await control.addFault(rule);
-  return { hits: () => hitsOf(rule), clear: () => control.removeFault(id) };
+  return { api, clientId, count: count === Infinity ? undefined : count, effect };
+}
+
+/** The id is not public. The HTTP API names the fault by it. */
+export function faultOf(
+  { faultsDir }: ClusterFacts,
+  id: number,
+  clear: () => Promise<void>,
+): RequestFault & { id: number } {
+  return { id, hits: () => hitsOf(directoryOf(faultsDir, id)), clear };
 }

@@ -1,5 +1,5 @@
 // The operations of the HTTP API: the methods of a cluster, those of its faults, and one that returns its properties.
-import { testkit } from "../generated/testkit";
+import { testkit } from "./generated/testkit";
 import type { Operation, Schema } from "./definition";
 
 export type ApiOperation = Operation &
