@@ -24,6 +24,7 @@ export { type KeyReaders, readersOf, roleNames } from "./definitions/key-readers
 export { listenerKeyOf } from "./definitions/listener-keys";
 export type { ShareOffsetReset } from "./definitions/offset-reset";
 export { judgementOf } from "./definitions/refused-keys";
+export type { MirrorRule } from "./definitions/topic-key";
 export * from "./describe-configs";
 export { acceptable, type DynamicLayers, IGNORE } from "./dynamic-layers";
 export { settingsAgainstStored, settingsForOtherRoles } from "./ineffective-settings";
@@ -31,3 +32,4 @@ export { declaredListeners, type ListenerSecurity, listenerSecurity, type Securi
 export { type ShareGroupConfig, shareGroupConfigOf } from "./share-group-config";
 export { KEY_LENGTH_MIN } from "./definitions/restore-definitions";
 export * from "./shared-settings";
+export { TopicConfig } from "./topic-config";

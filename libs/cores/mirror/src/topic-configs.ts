@@ -1,4 +1,5 @@
-// Decides which settings of a topic in a mirror's source cluster are set on its local copy.
+// Decides which settings of a topic in a mirror's source cluster are set on its local copy, by the rule that each key declares.
+import { ConfigSource, type MirrorRule, topicConfigDefinitions } from "@moldau/config-keys";
 
 export interface SourceConfig {
   readonly name: string;
@@ -7,29 +8,6 @@ export interface SourceConfig {
   readonly configSource: number;
 }
 
-const SET_FOR_TOPIC = 1;
-const KAFKA_DEFAULT = 5;
-
-/** These keys are always copied, since other defaults here would delete records after a takeover. */
-const PINNED = new Set(["cleanup.policy", "retention.ms", "retention.bytes"]);
-/** These keys are also copied if the source's brokers set them, since applications depend on them. */
-const INHERITED = new Set([
-  "compression.type",
-  "delete.retention.ms",
-  "max.compaction.lag.ms",
-  "max.message.bytes",
-  "message.timestamp.type",
-  "min.compaction.lag.ms",
-]);
-/** These and the inherited ones decide which writes are accepted and kept, so they are copied if the defaults differ. */
-const COMPARED = /^(flush\.|max\.decompressed\.|message\.timestamp\.(before|after)\.|min\.insync\.|unclean\.leader\.)/;
-const TIERING = /^(remote\.storage\.enable$|remote\.copy\.lag\.|local\.retention\.|moldau\.remote\.)/;
-/**
- * These keys are never copied, since they describe the source's brokers and storage. Confluent's keys for schema validation do
- * apply here.
- */
-const OF_CLUSTER =
-  /^((leader|follower)\.replication\.throttled\.|remote\.log\.|moldau\.accept\.|redpanda\.|confluent\.(?!.*schema|.*subject))/;
 const TIMESTAMP_DIFFERENCE = "message.timestamp.difference.max.ms";
 const TIMESTAMP_LIMITS = ["message.timestamp.after.max.ms", "message.timestamp.before.max.ms"];
 
@@ -50,28 +28,42 @@ export function selectConfigs(
   const isTiered = configs.some(({ name, value }) => name === "remote.storage.enable" && value === "true");
   for (const config of withTimestampLimits(configs).sort((a, b) => (a.name < b.name ? -1 : 1))) {
     const { name, value } = config;
-    const isOfTiering = TIERING.test(name);
-    // A tiering key is copied only if the topic is tiered, and the source has set the key.
-    const isWanted = isOfTiering ? isTiered && config.configSource !== KAFKA_DEFAULT : isNeeded(config, target);
-    if (!isWanted) continue;
-    const applies = isOfTiering ? target.hasTiering : !OF_CLUSTER.test(name);
+    // A key that is not declared belongs to another product, or to another release of Kafka.
+    const rule = topicConfigDefinitions.get(name)?.mirror ?? "never";
+    if (rule === "tiering" && !isTiered) continue;
+    if (!isNeeded(rule, config, target)) continue;
+    const applies = rule === "tiering" ? target.hasTiering : rule !== "never";
     if (value !== null && applies && target.accepts(name, value)) copied[name] = value;
     else skipped.push(name);
   }
   return { copied, skipped };
 }
 
-function isNeeded({ name, value, configSource }: SourceConfig, { defaults }: ConfigTarget): boolean {
-  if (configSource === SET_FOR_TOPIC || PINNED.has(name)) return true;
-  if (INHERITED.has(name) && configSource !== KAFKA_DEFAULT) return true;
+function isNeeded(rule: MirrorRule, { name, value, configSource }: SourceConfig, { defaults }: ConfigTarget): boolean {
+  if (configSource === ConfigSource.topic) return true;
+  const isSetByBrokers = configSource !== ConfigSource.default;
   const localDefault = defaults.get(name);
-  if (!(INHERITED.has(name) || COMPARED.test(name)) || localDefault === undefined || localDefault === value)
-    return false;
-  // A default of this cluster stays if it is the safer or the more permissive one.
-  if (name.startsWith("flush.")) return Number(value) < Number(localDefault);
-  if (name.startsWith("unclean.")) return value === "false";
-  // A higher `min.insync.replicas` is safer, and a higher limit accepts more records.
-  return COMPARED.test(name) || name === "max.message.bytes" ? Number(value) > Number(localDefault) : true;
+  const differs = localDefault !== undefined && localDefault !== value;
+  const isHigher = differs && Number(value) > Number(localDefault);
+  switch (rule) {
+    case "always":
+      return true;
+    case "inherited":
+      return isSetByBrokers || differs;
+    case "inherited-or-higher":
+      return isSetByBrokers || isHigher;
+    case "own-or-higher":
+      return isHigher;
+    case "own-or-lower":
+      return differs && Number(value) < Number(localDefault);
+    case "own-or-false":
+      return differs && value === "false";
+    case "tiering":
+      return isSetByBrokers;
+    case "own":
+    case "never":
+      return false;
+  }
 }
 
 /** Before Kafka 4.0, one setting applies in both directions, unless the newer ones are set (KIP-937). */
@@ -79,7 +71,8 @@ function withTimestampLimits(configs: readonly SourceConfig[]): SourceConfig[] {
   const both = configs.find(({ name }) => name === TIMESTAMP_DIFFERENCE);
   if (both === undefined) return [...configs];
   const limits = TIMESTAMP_LIMITS.map(
-    (name) => configs.find((each) => each.name === name && each.configSource !== KAFKA_DEFAULT) ?? { ...both, name },
+    (name) =>
+      configs.find((each) => each.name === name && each.configSource !== ConfigSource.default) ?? { ...both, name },
   );
   return [...configs.filter((each) => each !== both && !TIMESTAMP_LIMITS.includes(each.name)), ...limits];
 }

@@ -3,10 +3,11 @@
 // file gives such a topic settings of its own that keep them.
 
 import { readCleanupPolicy } from "@moldau/base";
+import { TopicConfig } from "@moldau/config-keys";
 import { retentionForRestored } from "@moldau/health";
 import { ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 
-const BUILT_IN_RETENTION_MS = 7 * 24 * 3_600_000;
+const BUILT_IN_RETENTION_MS = new TopicConfig().number("retention.ms");
 
 export interface RetainedPartition {
   readonly isTiered: boolean;

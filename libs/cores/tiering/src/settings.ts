@@ -1,4 +1,4 @@
-import type { TopicKey } from "@moldau/config-keys";
+import type { TopicConfig, TopicKey } from "@moldau/config-keys";
 
 /** Limits on a log's age and size; -1 for none. */
 export interface RetentionLimits {
@@ -30,13 +30,14 @@ export interface TierSettings {
 }
 
 const FOLLOWS_TOTAL = -2;
+const UNLIMITED: RetentionLimits = { retentionMs: -1, retentionBytes: -1 };
 
-/** `given` returns the value of a topic's key, or the broker's default for it. */
-export function readTierSettings(given: (key: TopicKey) => string | undefined, total: RetentionLimits): TierSettings {
-  const isOn = (key: TopicKey<"boolean">) => given(key)?.toLowerCase() === "true";
-  const number = (key: TopicKey<"long">, otherwise: number) => Number(given(key) ?? otherwise);
+export function readTierSettings(config: TopicConfig): TierSettings {
+  const total = config.cleanupPolicy.deletes
+    ? { retentionMs: config.number("retention.ms"), retentionBytes: config.number("retention.bytes") }
+    : UNLIMITED;
   const localLimit = (key: TopicKey<"long">, ofTotal: number) => {
-    const value = number(key, FOLLOWS_TOTAL);
+    const value = config.number(key);
     return value === FOLLOWS_TOTAL ? ofTotal : value;
   };
   const local = {
@@ -46,14 +47,14 @@ export function readTierSettings(given: (key: TopicKey) => string | undefined, t
   const orNever = (value: number) => (value < 0 ? Infinity : value);
   const lag = (value: number, ofLocal: number) => (value < 0 ? orNever(ofLocal) : value);
   return {
-    isTiered: isOn("remote.storage.enable"),
-    declinesBucket: given("remote.storage.enable")?.toLowerCase() === "false",
-    isCopyDisabled: isOn("remote.log.copy.disable"),
-    deletesOnDisable: isOn("remote.log.delete.on.disable"),
+    isTiered: config.boolean("remote.storage.enable"),
+    declinesBucket: config.given("remote.storage.enable")?.toLowerCase() === "false",
+    isCopyDisabled: config.boolean("remote.log.copy.disable"),
+    deletesOnDisable: config.boolean("remote.log.delete.on.disable"),
     total,
     local,
-    copyLagMs: lag(number("remote.copy.lag.ms", 0), local.retentionMs),
-    copyLagBytes: lag(number("remote.copy.lag.bytes", -1), local.retentionBytes),
-    uploadIntervalMs: orNever(number("moldau.remote.upload.interval.ms", 300_000)),
+    copyLagMs: lag(config.number("remote.copy.lag.ms"), local.retentionMs),
+    copyLagBytes: lag(config.number("remote.copy.lag.bytes"), local.retentionBytes),
+    uploadIntervalMs: orNever(config.number("moldau.remote.upload.interval.ms")),
   };
 }

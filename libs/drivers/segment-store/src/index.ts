@@ -11,7 +11,7 @@ export type { RepairPiece, RepairSource } from "./damage/repair-segment";
 export type { StoreEvent } from "./environment";
 export * from "./files/file-names";
 export { LeaderEpochs, UNDEFINED_EPOCH, UNDEFINED_OFFSET, type EpochEndOffset } from "./files/leader-epochs";
-export { defaultLogConfig, type LogConfig } from "./log/log-config";
+export { defaultLogConfig, type LogConfig, readLogConfig } from "./log/log-config";
 export { selectBatches } from "./segment/batch-range";
 export { emptyRead, type ReadResult } from "./segment/read-result";
 export { LogStore, type DirectoryStatus, type LogStoreOptions, type NewLog } from "./store/log-store";

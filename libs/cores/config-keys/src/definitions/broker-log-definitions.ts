@@ -1,10 +1,13 @@
-import { type KeyDeclarations, LONG_MAX } from "./definition";
+import type { KeyDeclarations } from "./definition";
 
 const dynamic = { mode: "cluster-wide" } as const;
 const high = { importance: "high" } as const;
 const oneThread = "one thread does this work";
 
-/** Keys about topics and their logs. Source: ServerLogConfigs, CleanerConfig, KafkaConfig. */
+/**
+ * Keys about topics and their logs. A key that sets the default of a topic's key is declared with that key.
+ * Source: ServerLogConfigs, CleanerConfig, KafkaConfig.
+ */
 export const brokerLogRows = {
   "auto.create.topics.enable": {
     type: "boolean",
@@ -44,60 +47,6 @@ export const brokerLogRows = {
     importance: "low",
     inert: "a broker keeps running, and reports the directory as soon as it can",
   },
-  "log.cleanup.policy": {
-    type: "list",
-    default: ["delete"],
-    documentation: "Default cleanup.policy: delete, compact, both, or empty.",
-    ...dynamic,
-    values: ["compact", "delete"],
-  },
-  "compression.type": {
-    type: "string",
-    default: "producer",
-    documentation: "Default compression.type: the codec with which batches are stored.",
-    ...dynamic,
-    ...high,
-    values: ["uncompressed", "zstd", "lz4", "snappy", "gzip", "producer"],
-  },
-  "compression.gzip.level": {
-    type: "int",
-    default: -1,
-    documentation: "Default gzip compression level when the broker compresses: 1 to 9, or -1.",
-    ...dynamic,
-    check: (value) => (value === "-1" || /^[1-9]$/.test(value) ? undefined : `${value} is not 1 to 9 nor -1`),
-  },
-  "compression.lz4.level": {
-    type: "int",
-    default: 9,
-    documentation: "Default lz4 compression level when the broker compresses; 9 selects the fast compressor.",
-    ...dynamic,
-    min: 1,
-    max: 17,
-  },
-  "compression.zstd.level": {
-    type: "int",
-    default: 3,
-    documentation: "Default zstd compression level when the broker compresses.",
-    ...dynamic,
-    min: -131_072,
-    max: 22,
-  },
-  "message.max.bytes": {
-    type: "int",
-    default: 1_048_588,
-    documentation: "Default maximum size of a record batch, after compression.",
-    ...dynamic,
-    ...high,
-    min: 0,
-  },
-  "max.decompressed.message.bytes": {
-    type: "int",
-    default: 2_147_483_639,
-    documentation: "Default maximum decompressed size of a record in a compressed batch.",
-    ...dynamic,
-    min: 1,
-    max: 2_147_483_639,
-  },
   "moldau.max.decompressed.batch.bytes": {
     type: "int",
     default: 268_435_456,
@@ -107,175 +56,12 @@ export const brokerLogRows = {
     min: 1_048_576,
     max: 1_073_741_824,
   },
-  "min.insync.replicas": {
-    type: "int",
-    default: 1,
-    documentation:
-      "Default minimum number of in-sync replicas for a write with acks=all. " +
-      "If it is not set, the minimum is 2 for partitions with three or more replicas.",
-    ...dynamic,
-    ...high,
-    min: 1,
-  },
-  "unclean.leader.election.enable": {
-    type: "boolean",
-    default: false,
-    documentation:
-      "Whether, by default, a replica outside the ISR may be elected leader when no in-sync replica is available.",
-    ...dynamic,
-    ...high,
-  },
-  "log.message.timestamp.type": {
-    type: "string",
-    default: "CreateTime",
-    documentation: "Default of message.timestamp.type.",
-    ...dynamic,
-    values: ["CreateTime", "LogAppendTime"],
-  },
-  "log.message.timestamp.before.max.ms": {
-    type: "long",
-    default: LONG_MAX,
-    documentation: "Default limit on how far a record's timestamp may be behind the broker's clock.",
-    ...dynamic,
-    min: 0,
-  },
-  "log.message.timestamp.after.max.ms": {
-    type: "long",
-    default: 3_600_000,
-    documentation: "Default limit on how far a record's timestamp may be ahead of the broker's clock.",
-    ...dynamic,
-    min: 0,
-  },
 
-  "log.segment.bytes": {
-    type: "int",
-    default: 1_073_741_824,
-    documentation: "Default size at which a segment is rolled.",
-    ...dynamic,
-    ...high,
-    min: 14,
-  },
-  "log.roll.ms": {
-    type: "long",
-    documentation: "Default age at which a segment is rolled; takes precedence over log.roll.hours.",
-    ...dynamic,
-    ...high,
-    min: 1,
-    synonyms: [{ key: "log.roll.hours", scale: 3_600_000 }],
-  },
-  "log.roll.hours": {
-    type: "int",
-    default: 168,
-    documentation: "Default age at which a segment is rolled.",
-    ...high,
-    min: 1,
-  },
-  "log.roll.jitter.ms": {
-    type: "long",
-    documentation:
-      "Default maximum jitter subtracted from the segment roll time; takes precedence over log.roll.jitter.hours.",
-    ...dynamic,
-    ...high,
-    min: 0,
-    synonyms: [{ key: "log.roll.jitter.hours", scale: 3_600_000 }],
-  },
-  "log.roll.jitter.hours": {
-    type: "int",
-    default: 0,
-    documentation: "Default maximum jitter subtracted from the segment roll time.",
-    ...high,
-    min: 0,
-  },
-  "log.retention.ms": {
-    type: "long",
-    documentation:
-      "Default retention time; takes precedence over log.retention.minutes and log.retention.hours; -1 for no limit.",
-    ...dynamic,
-    ...high,
-    min: -1,
-    synonyms: [
-      { key: "log.retention.minutes", scale: 60_000 },
-      { key: "log.retention.hours", scale: 3_600_000 },
-    ],
-  },
-  "log.retention.minutes": {
-    type: "int",
-    documentation: "Default retention time; takes precedence over log.retention.hours.",
-    ...high,
-    min: -1,
-    synonyms: [{ key: "log.retention.hours", scale: 60 }],
-  },
-  "log.retention.hours": {
-    type: "int",
-    default: 168,
-    documentation: "Default retention time, after which segments are deleted.",
-    ...high,
-    min: -1,
-  },
-  "log.retention.bytes": {
-    type: "long",
-    default: -1,
-    documentation: "Default size of a partition above which its oldest segments are deleted; -1 for no limit.",
-    ...dynamic,
-    ...high,
-    min: -1,
-  },
   "log.retention.check.interval.ms": {
     type: "long",
     default: 300_000,
     documentation: "How often to check for segments that retention should delete.",
     min: 1,
-  },
-  "log.index.size.max.bytes": {
-    type: "int",
-    default: 10_485_760,
-    documentation: "Default maximum size of a segment's index files.",
-    ...dynamic,
-    min: 4,
-  },
-  "log.index.interval.bytes": {
-    type: "int",
-    default: 4096,
-    documentation: "Default number of bytes between two entries of the offset index.",
-    ...dynamic,
-    min: 0,
-  },
-  "log.preallocate": {
-    type: "boolean",
-    default: false,
-    documentation: "Whether, by default, the file of a new segment is preallocated.",
-    ...dynamic,
-    inert: "files grow as they are written",
-  },
-  "log.segment.delete.delay.ms": {
-    type: "long",
-    default: 60_000,
-    documentation: "Default delay before the files of a deleted segment are removed.",
-    ...dynamic,
-    ...high,
-    min: 0,
-  },
-  "log.flush.interval.messages": {
-    type: "long",
-    default: LONG_MAX,
-    documentation: "Default number of records after which a log is flushed to disk.",
-    ...dynamic,
-    ...high,
-    min: 1,
-  },
-  "log.flush.interval.ms": {
-    type: "long",
-    documentation: "Default time after which written records are flushed to disk.",
-    ...dynamic,
-    ...high,
-    min: 0,
-    synonyms: [{ key: "log.flush.scheduler.interval.ms", scale: 1 }],
-  },
-  "log.flush.scheduler.interval.ms": {
-    type: "long",
-    default: LONG_MAX,
-    documentation: "How often to check for logs that must be flushed to disk.",
-    ...high,
   },
   "log.flush.offset.checkpoint.interval.ms": {
     type: "int",
@@ -360,35 +146,6 @@ export const brokerLogRows = {
     documentation: "How long the log cleaner sleeps when there is nothing to compact.",
     ...dynamic,
     min: 0,
-  },
-  "log.cleaner.min.cleanable.ratio": {
-    type: "double",
-    default: 0.5,
-    documentation: "Default minimum dirty ratio at which a log is eligible for compaction.",
-    ...dynamic,
-    min: 0,
-    max: 1,
-  },
-  "log.cleaner.delete.retention.ms": {
-    type: "long",
-    default: 86_400_000,
-    documentation: "Default retention time for tombstones in compacted topics.",
-    ...dynamic,
-    min: 0,
-  },
-  "log.cleaner.min.compaction.lag.ms": {
-    type: "long",
-    default: 0,
-    documentation: "Default minimum time that a record remains uncompacted.",
-    ...dynamic,
-    min: 0,
-  },
-  "log.cleaner.max.compaction.lag.ms": {
-    type: "long",
-    default: LONG_MAX,
-    documentation: "Default maximum time that a record remains ineligible for compaction.",
-    ...dynamic,
-    min: 1,
   },
   "producer.id.expiration.ms": {
     type: "int",

@@ -35,12 +35,16 @@ import { shareBrokerRows, shareGroupRows, shareTopicRows } from "./share-definit
 import { streamsBrokerRows, streamsGroupRows } from "./streams-definitions";
 import { tlsRows } from "./tls-definitions";
 import { topicRows } from "./topic-definitions";
+import { brokerDefinitionsOf, type BrokerKeyName, topicDefinitionOf, type TopicKeyDefinition } from "./topic-key";
 
 export type ConfigDefinitions = ReadonlyMap<string, ConfigDefinition>;
 
-function table(declarations: KeyDeclarations): ConfigDefinitions {
-  const names = Object.keys(declarations).sort();
-  return new Map(names.map((name) => [name, definitionOf(name, declarations[name]!)]));
+function byName<Definition extends ConfigDefinition>(definitions: Definition[]): ReadonlyMap<string, Definition> {
+  return new Map(definitions.sort((a, b) => (a.name < b.name ? -1 : 1)).map((each) => [each.name, each]));
+}
+
+function table(declarations: KeyDeclarations, derived: readonly ConfigDefinition[] = []): ConfigDefinitions {
+  return byName([...Object.entries(declarations).map((row) => definitionOf(...row)), ...derived]);
 }
 
 const topicKeys = { ...topicRows, ...schemaTopicRows, ...tieringTopicRows, ...repairTopicRows, ...shareTopicRows };
@@ -48,7 +52,14 @@ const topicKeys = { ...topicRows, ...schemaTopicRows, ...tieringTopicRows, ...re
 export type TopicKey<Type extends ConfigType = ConfigType> = KeyName<typeof topicKeys, Type>;
 
 /** Keys of a topic, by name, in alphabetical order. */
-export const topicConfigDefinitions: ConfigDefinitions = table(topicKeys);
+export const topicConfigDefinitions: ReadonlyMap<string, TopicKeyDefinition> = byName(
+  Object.entries(topicKeys).map((row) => topicDefinitionOf(...row)),
+);
+
+/** Whether a topic's key belongs to tiered storage. */
+export function isTieringKey(name: string): boolean {
+  return Object.hasOwn(tieringTopicRows, name);
+}
 
 const nodeKeys = {
   ...absentBrokerRows,
@@ -73,10 +84,15 @@ const nodeKeys = {
   ...tlsRows,
 };
 
-export type NodeKey<Type extends ConfigType = ConfigType> = KeyName<typeof nodeKeys, Type>;
+export type NodeKey<Type extends ConfigType = ConfigType> =
+  | KeyName<typeof nodeKeys, Type>
+  | BrokerKeyName<typeof topicKeys, Type>;
 
 /** Keys of a node (any role), by name, in alphabetical order. */
-export const brokerConfigDefinitions: ConfigDefinitions = table(nodeKeys);
+export const brokerConfigDefinitions: ConfigDefinitions = table(
+  nodeKeys,
+  Object.entries(topicKeys).flatMap((row) => brokerDefinitionsOf(...row)),
+);
 
 /** The definition of a node's key, also of one that holds for a single listener (`listener.name.NAME.KEY`). */
 export function brokerDefinitionOf(key: string): ConfigDefinition | undefined {

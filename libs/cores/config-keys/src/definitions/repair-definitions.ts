@@ -1,5 +1,6 @@
 import { readLostOffsets } from "@moldau/extensions";
 import type { KeyDeclarations } from "./definition";
+import type { TopicKeyDeclarations } from "./topic-key";
 
 export const repairTopicRows = {
   "moldau.accept.lost.offsets": {
@@ -10,8 +11,9 @@ export const repairTopicRows = {
     onlyWhenSet: true,
     check: (value) =>
       readLostOffsets(value) ? undefined : "expected ranges of the form PARTITION:FIRST-LAST, such as 0:1000-1999",
+    mirror: "never",
   },
-} as const satisfies KeyDeclarations;
+} as const satisfies TopicKeyDeclarations;
 
 export const repairBrokerRows = {
   "moldau.log.check.interval.ms": {

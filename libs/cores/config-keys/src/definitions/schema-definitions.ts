@@ -1,5 +1,6 @@
 // Validation of records against registered schemas. Apache Kafka has none of these keys, so topics show them only where they are set.
 import type { KeyDeclarations } from "./definition";
+import type { TopicKeyDeclarations } from "./topic-key";
 
 const onlyWhenSet = true;
 const strategyClasses = ["TopicName", "RecordName", "TopicRecordName"].map(
@@ -14,6 +15,7 @@ const context = {
   documentation: "The schema registry context that holds the topic's schemas.",
   check: contextName,
   onlyWhenSet,
+  mirror: "own",
 } as const;
 
 /** Moldau's keys have no default, which would hide Confluent's. */
@@ -24,18 +26,21 @@ function ofPart(part: "key" | "value") {
       documentation: `id: each record's ${part} must reference a schema of the topic's subject. true: it must also conform to that schema.`,
       values: ["false", "id", "true"],
       onlyWhenSet,
+      mirror: "own",
     },
     strategy: {
       type: "string",
       documentation: `The subject for ${part}s: TOPIC-${part}, the record's full name, or TOPIC- and that name.`,
       values: ["topic", "record", "topic-record"],
       onlyWhenSet,
+      mirror: "own",
     },
     confluentLevel: {
       type: "boolean",
       default: false,
       documentation: `Confluent's key: true is equivalent to moldau.${part}.schema.validation=id.`,
       onlyWhenSet,
+      mirror: "own",
     },
     confluentStrategy: {
       type: "string",
@@ -43,8 +48,9 @@ function ofPart(part: "key" | "value") {
       documentation: `Equivalent to moldau.${part}.subject.name.strategy, but takes the name of a Confluent class.`,
       values: strategyClasses,
       onlyWhenSet,
+      mirror: "own",
     },
-  } as const satisfies KeyDeclarations;
+  } as const satisfies TopicKeyDeclarations;
 }
 
 export const schemaTopicRows = {
@@ -66,8 +72,9 @@ export const schemaTopicRows = {
       "dead-letter moves the record to TOPIC.dead-letters.",
     values: ["refuse", "dead-letter"],
     onlyWhenSet,
+    mirror: "own",
   },
-} as const satisfies KeyDeclarations;
+} as const satisfies TopicKeyDeclarations;
 
 export const schemaBrokerRows = {
   "moldau.schema.topic": {

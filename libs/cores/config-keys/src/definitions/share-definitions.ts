@@ -1,5 +1,6 @@
 // The keys of share groups. Source: GroupConfig, ShareGroupConfig, ShareCoordinatorConfig (KIP-932, KIP-1191, KIP-1240).
 import type { KeyDeclarations } from "./definition";
+import type { TopicKeyDeclarations } from "./topic-key";
 import { readOffsetReset } from "./offset-reset";
 
 const dynamic = { mode: "cluster-wide" } as const;
@@ -200,6 +201,7 @@ export const shareTopicRows = {
     type: "boolean",
     default: false,
     documentation: "Whether share groups may use this topic for dead letters.",
+    mirror: "own",
   },
   "moldau.deduplication.ms": {
     type: "long",
@@ -209,8 +211,9 @@ export const shareTopicRows = {
     min: 0,
     max: 31_536_000_000,
     onlyWhenSet: true,
+    mirror: "own",
   },
-} as const satisfies KeyDeclarations;
+} as const satisfies TopicKeyDeclarations;
 
 export const shareGroupRows = {
   "share.assignment.interval.ms": {

@@ -1,10 +1,9 @@
 // Tiered storage. Source: RemoteLogManagerConfig, LogConfig, KIP-405, KIP-950, KIP-956, KIP-1023.
 import { type KeyDeclarations, LONG_MAX } from "./definition";
+import type { TopicKeyDeclarations } from "./topic-key";
 
 const dynamic = { mode: "cluster-wide" } as const;
-const defaultFrom = (key: string) => ({ synonyms: [{ key, scale: 1 }] });
 const MIB = 1024 * 1024;
-const UPLOAD_INTERVAL_MS = 300_000;
 
 const storeUrl = (value: string): string | undefined =>
   /^(s3:\/\/[^/]|file:\/\/.|$)/i.test(value) ? undefined : "it must be s3://BUCKET/PREFIX or file:///FOLDER";
@@ -15,27 +14,37 @@ export const tieringTopicRows = {
     default: false,
     documentation:
       "Whether brokers can delete the segments that remote storage has. If unset, the bucket has a copy for a restore. Set it to false to keep a topic that is not compacted out of the bucket.",
+    mirror: "tiering",
   },
   "local.retention.ms": {
     type: "long",
     default: -2,
     documentation: "Time that uploaded records stay on the brokers; -2 follows retention.ms.",
     min: -2,
-    ...defaultFrom("log.local.retention.ms"),
+    mirror: "tiering",
+    brokerKeys: {
+      "log.local.retention.ms": { documentation: "Default of local.retention.ms." },
+    },
   },
   "local.retention.bytes": {
     type: "long",
     default: -2,
     documentation: "Bytes of a tiered partition that stay on the brokers; -2 follows retention.bytes.",
     min: -2,
-    ...defaultFrom("log.local.retention.bytes"),
+    mirror: "tiering",
+    brokerKeys: {
+      "log.local.retention.bytes": { documentation: "Default of local.retention.bytes." },
+    },
   },
   "remote.copy.lag.ms": {
     type: "long",
     default: 0,
     documentation: "Age at which a closed segment is uploaded; 0 is at once, and -1 follows local.retention.ms.",
     min: -1,
-    ...defaultFrom("log.remote.copy.lag.ms"),
+    mirror: "tiering",
+    brokerKeys: {
+      "log.remote.copy.lag.ms": { documentation: "Default of remote.copy.lag.ms." },
+    },
   },
   "remote.copy.lag.bytes": {
     type: "long",
@@ -43,31 +52,39 @@ export const tieringTopicRows = {
     documentation:
       "A closed segment is also uploaded when this many bytes follow it; -1 follows local.retention.bytes.",
     min: -1,
-    ...defaultFrom("log.remote.copy.lag.bytes"),
+    mirror: "tiering",
+    brokerKeys: {
+      "log.remote.copy.lag.bytes": { documentation: "Default of remote.copy.lag.bytes." },
+    },
   },
   "remote.log.copy.disable": {
     type: "boolean",
     default: false,
     documentation: "Stops uploads. The remote segments remain readable.",
+    mirror: "never",
   },
   "remote.log.delete.on.disable": {
     type: "boolean",
     default: false,
     documentation:
       "Allows remote.storage.enable to be set to false, which deletes the remote segments. With remote.log.copy.disable, it deletes the copy of a topic that is not tiered.",
+    mirror: "never",
   },
   "moldau.remote.upload.interval.ms": {
     type: "long",
-    default: UPLOAD_INTERVAL_MS,
+    default: 300_000,
     documentation:
       "After this time without an upload, new records of the active segment are uploaded too. " +
       "It limits what a restore from the bucket loses. " +
       "With -1, only closed segments are uploaded.",
     min: -1,
     onlyWhenSet: true,
-    ...defaultFrom("moldau.log.remote.upload.interval.ms"),
+    mirror: "tiering",
+    brokerKeys: {
+      "moldau.log.remote.upload.interval.ms": { documentation: "Default of moldau.remote.upload.interval.ms." },
+    },
   },
-} as const satisfies KeyDeclarations;
+} as const satisfies TopicKeyDeclarations;
 
 export const tieringBrokerRows = {
   "remote.log.storage.system.enable": {
@@ -151,41 +168,6 @@ export const tieringBrokerRows = {
     default: false,
     documentation:
       "Lets controllers continue with metadata that is older than the bucket's. Set it only if the brokers' disks are current.",
-  },
-  "moldau.log.remote.upload.interval.ms": {
-    type: "long",
-    default: UPLOAD_INTERVAL_MS,
-    documentation: "Default of moldau.remote.upload.interval.ms.",
-    ...dynamic,
-    min: -1,
-  },
-  "log.local.retention.ms": {
-    type: "long",
-    default: -2,
-    documentation: "Default of local.retention.ms.",
-    ...dynamic,
-    min: -2,
-  },
-  "log.local.retention.bytes": {
-    type: "long",
-    default: -2,
-    documentation: "Default of local.retention.bytes.",
-    ...dynamic,
-    min: -2,
-  },
-  "log.remote.copy.lag.ms": {
-    type: "long",
-    default: 0,
-    documentation: "Default of remote.copy.lag.ms.",
-    ...dynamic,
-    min: -1,
-  },
-  "log.remote.copy.lag.bytes": {
-    type: "long",
-    default: -1,
-    documentation: "Default of remote.copy.lag.bytes.",
-    ...dynamic,
-    min: -1,
   },
   "follower.fetch.last.tiered.offset.enable": {
     type: "boolean",

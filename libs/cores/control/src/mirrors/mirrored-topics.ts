@@ -9,6 +9,7 @@
  * copying, or is replaced by a new one.
  */
 import { atOnce, DEFAULT_REPLICAS, KafkaError, readCleanupPolicy, type Uuid, ZERO_UUID } from "@moldau/base";
+import { isTieringKey } from "@moldau/config-keys";
 import {
   applyRecords,
   ConfigResourceType,
@@ -123,13 +124,8 @@ function ownConfigs(image: MetadataImage, topic: string, isWanted: (key: string)
   return Object.fromEntries([...image.configs(ConfigResourceType.TOPIC, topic)].filter(([key]) => isWanted(key)));
 }
 
-/** These settings are sized for this cluster's disks, so they stay if the source does not have them. */
-function isTieringConfig(key: string): boolean {
-  return /^(remote\.|local\.retention\.|moldau\.remote\.)/.test(key);
-}
-
 function isStorageConfig(key: string): boolean {
-  return isTieringConfig(key) || key.endsWith(".throttled.replicas") || key === "min.insync.replicas";
+  return isTieringKey(key) || key.endsWith(".throttled.replicas") || key === "min.insync.replicas";
 }
 
 export function removeTopicRecords({ image, settings, nowMs }: MirrorContext, topicId: Uuid): MetadataRecord[] {
@@ -198,7 +194,7 @@ function addTopic(context: MirrorContext, mirror: Mirror, { topic, replaces }: C
   if (!mayReplace) return outdated;
   const removal = removeTopicRecords(context, existing.id);
   const isCompacted = readCleanupPolicy(topic.configs["cleanup.policy"]).compacts;
-  const configs = { ...ownConfigs(image, topic.name, (key) => isTieringConfig(key) && !isCompacted), ...topic.configs };
+  const configs = { ...ownConfigs(image, topic.name, (key) => isTieringKey(key) && !isCompacted), ...topic.configs };
   const isSameTopic = mirrored?.sourceTopicId === topic.sourceTopicId;
   // The topic already exists here, so it may keep its violations.
   const change = { partitions: topic.leaderEpochs.length, configs: new Map(Object.entries(configs)) };
@@ -259,7 +255,8 @@ function followTopic(context: MirrorContext, mirror: Mirror, topic: TopicImage, 
   const before = copiedConfigsOf(image, topic.id);
   const configs = Object.keys({ ...before, ...source.configs })
     .filter((name) => before[name] !== source.configs[name])
-    .filter((name) => name in source.configs || !isTieringConfig(name))
+    // The settings of tiered storage are sized for this cluster's disks, so they stay if the source does not have them.
+    .filter((name) => name in source.configs || !isTieringKey(name))
     .map((name) => {
       const value = source.configs[name] ?? null;
       return { name, value, configOperation: value === null ? DELETE : SET };

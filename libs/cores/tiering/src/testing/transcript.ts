@@ -1,3 +1,4 @@
+import { TopicConfig } from "@moldau/config-keys";
 import { type LocalLog, type LocalSegment, relationTo } from "../local-log";
 import {
   claimed,
@@ -81,9 +82,10 @@ class Leader {
   }
 
   get #settings() {
-    const limit = (key: string) => Number(this.#config.get(key) ?? -1);
-    const total = { retentionMs: limit("retention.ms"), retentionBytes: limit("retention.bytes") };
-    return readTierSettings((key) => this.#config.get(key), total);
+    // A transcript has no retention unless it sets one.
+    return readTierSettings(
+      new TopicConfig((key) => this.#config.get(key) ?? (key === "retention.ms" ? "-1" : undefined)),
+    );
   }
 
   *#uploads(): Generator<string> {

@@ -1,23 +1,29 @@
 // Topics inherit their retention and cleanup policy from `server.properties`, which is not in Kafka's log directories. That file
 // also has the settings of the authorizer.
 import { readFileSync } from "node:fs";
-import { decodeFile, parseProperties } from "@moldau/base";
-import { ConfigError, loadConfig } from "@moldau/config";
+import { decodeFile, DEFAULT_CLEANUP_POLICY, parseProperties } from "@moldau/base";
+import { ConfigError, loadConfig, TopicConfig, topicConfigDefinitions, type TopicKey } from "@moldau/config";
 import { type AclPolicy, ConfigResourceType, type MetadataImage } from "@moldau/metadata";
 import { OfflineError } from "../errors";
 
 const RETENTION = "log.retention.ms";
-const KAFKA_DEFAULT_RETENTION_MS = 604_800_000;
-/** Each topic key that decides which records are kept has its dynamic broker key here, and then that key's static synonyms. */
-const BROKER_KEYS: Readonly<Record<string, readonly [string, ...string[]]>> = {
-  "retention.ms": [RETENTION, "log.retention.minutes", "log.retention.hours"],
-  "retention.bytes": ["log.retention.bytes"],
-  "cleanup.policy": ["log.cleanup.policy"],
-  "delete.retention.ms": ["log.cleaner.delete.retention.ms"],
-  "min.compaction.lag.ms": ["log.cleaner.min.compaction.lag.ms"],
-  "max.compaction.lag.ms": ["log.cleaner.max.compaction.lag.ms"],
-  "message.timestamp.type": ["log.message.timestamp.type"],
-};
+/** The topic keys that decide which records are kept. */
+const TOPIC_KEYS: readonly TopicKey[] = [
+  "retention.ms",
+  "retention.bytes",
+  "cleanup.policy",
+  "delete.retention.ms",
+  "min.compaction.lag.ms",
+  "max.compaction.lag.ms",
+  "message.timestamp.type",
+];
+/** Each of them has its dynamic broker key here, and then that key's static synonyms. */
+const BROKER_KEYS = Object.fromEntries(
+  TOPIC_KEYS.map((name) => [
+    name,
+    topicConfigDefinitions.get(name)!.synonyms.map(({ key }) => key) as [string, ...string[]],
+  ]),
+);
 /** These keys also keep data, but the metadata cannot hold them. */
 const STATIC_KEYS = ["offsets.retention.minutes", "log.cleaner.enable"];
 
@@ -70,7 +76,7 @@ function withoutFile(dynamic: ReadonlyMap<string, string>): BrokerDefaults {
     defaults: new Map([[RETENTION, "-1"]]),
     notes: [
       `${unknown}, so topics without their own retention.ms keep all records, and can fill the disks. After the start, set Kafka's values: ` +
-        `moldau config set broker all ${RETENTION}=${dynamicRetention ?? KAFKA_DEFAULT_RETENTION_MS} log.cleanup.policy=${dynamic.get("log.cleanup.policy") ?? "delete"}`,
+        `moldau config set broker all ${RETENTION}=${dynamicRetention ?? new TopicConfig().number("retention.ms")} log.cleanup.policy=${dynamic.get("log.cleanup.policy") ?? DEFAULT_CLEANUP_POLICY}`,
     ],
   };
 }

@@ -1,4 +1,6 @@
-/** A log's settings, named as in Kafka's topic configuration. `defaultLogConfig` has the defaults of Kafka 4.0. */
+import { TopicConfig } from "@moldau/config-keys";
+
+/** A log's settings, named as in Kafka's topic configuration. */
 export interface LogConfig {
   /** segment.bytes */
   segmentBytes: number;
@@ -40,26 +42,35 @@ export interface LogConfig {
   maxBatchInsideBytes?: number;
 }
 
-const DAY_MS = 24 * 60 * 60 * 1000;
+/** The default of max.decompressed.message.bytes is also its maximum: no record that fits into a batch is larger. */
+const RECORD_BYTES_UNBOUNDED = new TopicConfig().number("max.decompressed.message.bytes");
 
-export const defaultLogConfig: LogConfig = {
-  segmentBytes: 1024 * 1024 * 1024,
-  segmentMs: 7 * DAY_MS,
-  segmentJitterMs: 0,
-  segmentIndexBytes: 10 * 1024 * 1024,
-  indexIntervalBytes: 4096,
-  compact: false,
-  minCleanableRatio: 0.5,
-  minCompactionLagMs: 0,
-  maxCompactionLagMs: Infinity,
-  deleteRetentionMs: DAY_MS,
-  deleteByPolicy: true,
-  retentionMs: 7 * DAY_MS,
-  retentionBytes: -1,
-  fileDeleteDelayMs: 60_000,
-  flushMessages: Infinity,
-  flushMs: Infinity,
-};
+export function readLogConfig(config: TopicConfig): LogConfig {
+  const { compacts, deletes } = config.cleanupPolicy;
+  const maxRecordBytes = config.number("max.decompressed.message.bytes");
+  return {
+    segmentBytes: config.number("internal.segment.bytes") || config.number("segment.bytes"),
+    segmentMs: config.number("segment.ms"),
+    segmentJitterMs: config.number("segment.jitter.ms"),
+    segmentIndexBytes: config.number("segment.index.bytes"),
+    indexIntervalBytes: config.number("index.interval.bytes"),
+    compact: compacts,
+    minCleanableRatio: config.number("min.cleanable.dirty.ratio"),
+    minCompactionLagMs: config.number("min.compaction.lag.ms"),
+    maxCompactionLagMs: config.number("max.compaction.lag.ms"),
+    deleteRetentionMs: config.number("delete.retention.ms"),
+    deleteByPolicy: deletes,
+    tiered: config.boolean("remote.storage.enable"),
+    retentionMs: config.number("retention.ms"),
+    retentionBytes: config.number("retention.bytes"),
+    fileDeleteDelayMs: config.number("file.delete.delay.ms"),
+    flushMessages: config.number("flush.messages"),
+    flushMs: config.number("flush.ms"),
+    maxRecordBytes: maxRecordBytes < RECORD_BYTES_UNBOUNDED ? maxRecordBytes : undefined,
+  };
+}
+
+export const defaultLogConfig = readLogConfig(new TopicConfig());
 
 /**
  * The maximum age of the active segment (ms). It must be closed within max.compaction.lag.ms, since only closed segments are compacted.

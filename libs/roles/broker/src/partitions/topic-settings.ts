@@ -1,9 +1,9 @@
 import { type LostOffsets, readLostOffsets } from "@moldau/extensions";
-import { compressionId, compressionNames } from "@moldau/compression";
-import type { TopicKey } from "@moldau/config";
+import { compressionId } from "@moldau/compression";
+import { TopicConfig, type TopicKey } from "@moldau/config";
 import { readThrottledReplicas, type PartitionSettings, type ThrottledReplicas } from "@moldau/partition";
 import { readSchemaRules, type SchemaRules } from "@moldau/schema-validation";
-import { defaultLogConfig, type LogConfig } from "@moldau/segment-store";
+import { type LogConfig, readLogConfig } from "@moldau/segment-store";
 import { readTierSettings, type TierSettings } from "@moldau/tiering";
 
 /** A topic's configuration, parsed. Times in milliseconds. */
@@ -45,90 +45,43 @@ export interface BrokerSettings {
   syncsWhenAlone?: boolean;
 }
 
-/** The default of max.decompressed.message.bytes: no record that fits into a batch is larger. */
-const RECORD_BYTES_UNBOUNDED = 2_147_483_639;
-
-const levelKeys: ReadonlyMap<string, TopicKey> = new Map([
+const levelKeys: ReadonlyMap<string, TopicKey<"int">> = new Map([
   ["gzip", "compression.gzip.level"],
   ["lz4", "compression.lz4.level"],
   ["zstd", "compression.zstd.level"],
 ]);
 
-/** Values beyond any timestamp or offset mean no limit. */
-function limit(value: number): number {
-  return value > Number.MAX_SAFE_INTEGER ? Infinity : value;
-}
-
-/**
- * Reads a topic's settings. `given` returns the configured value of a key, from the topic or else from the broker's defaults. If there
- * is none, or no number where one is needed, Kafka's default applies.
- */
-export function readTopicSettings(given: (key: string) => string | undefined, broker: BrokerSettings): TopicSettings {
-  // Kafka accepts values with spaces around them.
-  const value = (key: TopicKey): string | undefined => given(key)?.trim();
-  const number = (key: TopicKey<"int" | "long" | "double">, otherwise: number): number => {
-    const text = value(key);
-    const parsed = text === undefined || text === "" ? NaN : Number(text);
-    return Number.isFinite(parsed) ? limit(parsed) : otherwise;
-  };
-  const policies = (value("cleanup.policy") ?? "delete").split(",").map((policy) => policy.trim());
-  const compressionType = value("compression.type") ?? "producer";
+export function readTopicSettings(config: TopicConfig, broker: BrokerSettings): TopicSettings {
+  const { compacts, deletes } = config.cleanupPolicy;
+  const compressionType = config.string("compression.type");
   const codec =
     compressionType === "producer"
       ? undefined
       : compressionId(compressionType === "uncompressed" ? "none" : compressionType);
-  const level = (name: string): number | undefined => {
-    const key = levelKeys.get(name);
-    const text = key === undefined ? undefined : value(key);
-    return text === undefined ? undefined : Number(text);
-  };
-  const maxRecordBytes = number("max.decompressed.message.bytes", RECORD_BYTES_UNBOUNDED);
-  const retentionMs = number("retention.ms", defaultLogConfig.retentionMs);
-  const retentionBytes = number("retention.bytes", defaultLogConfig.retentionBytes);
-  const unlimited = { retentionMs: -1, retentionBytes: -1 };
-  const tier = readTierSettings(value, policies.includes("delete") ? { retentionMs, retentionBytes } : unlimited);
+  const levelKey = levelKeys.get(compressionType);
   return {
-    tier,
-    log: {
-      segmentBytes: number("internal.segment.bytes", number("segment.bytes", defaultLogConfig.segmentBytes)),
-      segmentMs: number("segment.ms", defaultLogConfig.segmentMs),
-      segmentJitterMs: number("segment.jitter.ms", defaultLogConfig.segmentJitterMs),
-      segmentIndexBytes: number("segment.index.bytes", defaultLogConfig.segmentIndexBytes),
-      indexIntervalBytes: number("index.interval.bytes", defaultLogConfig.indexIntervalBytes),
-      compact: policies.includes("compact"),
-      minCleanableRatio: number("min.cleanable.dirty.ratio", defaultLogConfig.minCleanableRatio),
-      minCompactionLagMs: number("min.compaction.lag.ms", defaultLogConfig.minCompactionLagMs),
-      maxCompactionLagMs: number("max.compaction.lag.ms", defaultLogConfig.maxCompactionLagMs),
-      deleteRetentionMs: number("delete.retention.ms", defaultLogConfig.deleteRetentionMs),
-      deleteByPolicy: policies.includes("delete"),
-      tiered: tier.isTiered,
-      retentionMs,
-      retentionBytes,
-      fileDeleteDelayMs: number("file.delete.delay.ms", defaultLogConfig.fileDeleteDelayMs),
-      flushMessages: number("flush.messages", defaultLogConfig.flushMessages),
-      flushMs: number("flush.ms", defaultLogConfig.flushMs),
-      maxRecordBytes: maxRecordBytes < RECORD_BYTES_UNBOUNDED ? maxRecordBytes : undefined,
-      maxBatchInsideBytes: broker.maxDecompressedBatchBytes,
-    },
+    tier: readTierSettings(config),
+    log: { ...readLogConfig(config), maxBatchInsideBytes: broker.maxDecompressedBatchBytes },
     partition: {
-      minInsyncReplicas: number("min.insync.replicas", 0) || undefined,
+      // Without a value, the minimum depends on the number of replicas.
+      minInsyncReplicas: Number(config.given("min.insync.replicas")) || undefined,
       syncsWhenAlone: broker.syncsWhenAlone,
       replicaLagTimeMaxMs: broker.replicaLagTimeMaxMs,
       producerIdExpirationMs: broker.producerIdExpirationMs,
     },
-    maxMessageBytes: number("max.message.bytes", 1_048_588),
-    compacted: policies.includes("compact"),
-    deletes: policies.includes("delete"),
-    logAppendTime: value("message.timestamp.type") === "LogAppendTime",
-    timestampBeforeMaxMs: number("message.timestamp.before.max.ms", Infinity),
-    timestampAfterMaxMs: number("message.timestamp.after.max.ms", 3_600_000),
+    maxMessageBytes: config.number("max.message.bytes"),
+    compacted: compacts,
+    deletes,
+    logAppendTime: config.string("message.timestamp.type") === "LogAppendTime",
+    timestampBeforeMaxMs: config.number("message.timestamp.before.max.ms"),
+    timestampAfterMaxMs: config.number("message.timestamp.after.max.ms"),
     codec,
-    leaderThrottled: readThrottledReplicas(value("leader.replication.throttled.replicas")),
-    followerThrottled: readThrottledReplicas(value("follower.replication.throttled.replicas")),
-    compressionLevel: codec === undefined ? undefined : level(compressionNames[codec]!),
-    schemaRules: readSchemaRules(value),
-    deduplicationMs: number("moldau.deduplication.ms", 0),
-    acceptedLosses: readLostOffsets(value("moldau.accept.lost.offsets") ?? "") ?? [],
+    leaderThrottled: readThrottledReplicas(config.string("leader.replication.throttled.replicas")),
+    followerThrottled: readThrottledReplicas(config.string("follower.replication.throttled.replicas")),
+    compressionLevel: levelKey && config.number(levelKey),
+    schemaRules: readSchemaRules((key) => config.given(key)),
+    deduplicationMs: config.number("moldau.deduplication.ms"),
+    acceptedLosses: readLostOffsets(config.string("moldau.accept.lost.offsets")) ?? [],
   };
 }
 
@@ -162,7 +115,7 @@ export class SharedSettings {
     if (!settings) {
       // No broker key sets a default for this one, and its built-in `false` must not count as the topic's choice.
       const inherited = (key: string) => (key === "remote.storage.enable" ? undefined : defaults.get(key));
-      settings = readTopicSettings((key) => configured.get(key) ?? inherited(key), broker);
+      settings = readTopicSettings(new TopicConfig((key) => configured.get(key) ?? inherited(key)), broker);
       this.#known.set(configured, settings);
     }
     return settings;
