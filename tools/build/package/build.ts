@@ -1,56 +1,17 @@
 // Writes the folder dist: the bundled programs and libraries that make the repository's root an npm package.
-import { build, type BuildOptions, type Metafile } from "esbuild";
+import { build, type Metafile } from "esbuild";
 import { copyFileSync, globSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import consoleBundles from "../workspace/console-bundles.json";
 import { threads } from "../workspace/late-bundles.json";
 import { bundleInChunks, compact } from "./chunks";
-import {
-  type Bundled,
-  bundled,
-  dist,
-  foreignTypes,
-  libraries,
-  manifestOf,
-  minified,
-  packageOf,
-  peerLoader,
-  programs,
-  root,
-} from "./contents";
+import { bundled, dist, foreignTypes, libraries, manifestOf, packageOf, programs, root } from "./contents";
 import { bundleDeclarations } from "./declarations";
-import { embeddedModules } from "./embedding";
-import { billOfMaterials, bundledFolders, licences } from "./third-party";
+import { bundleForBrowsers, bundleModules, dependencies, describe, listThirdParty, ownCode } from "./parts";
 
 const installed = join(root, "node_modules");
 /** Written first, and put into place when it is whole: another build, or `npm pack`, may run at the same time. */
 const draft = join(installed, `.moldau-package-${process.pid}`);
 const vendor = join(draft, "node_modules");
-const manifest = manifestOf(root);
-const dependencies = [...Object.keys(manifest.dependencies ?? {}), "@koromix/*"];
-
-const common = {
-  absWorkingDir: root,
-  bundle: true,
-  platform: "node",
-  metafile: true,
-  logLevel: "warning",
-} satisfies BuildOptions;
-
-/** For sources of this repository. Third-party modules stay outside. */
-const ownCode = {
-  ...common,
-  target: compact.target,
-  conditions: ["@moldau/source"],
-  external: [...dependencies, ...bundled.flatMap(({ modules }) => modules)],
-  plugins: [
-    {
-      name: "peer-loader",
-      setup: (build) =>
-        build.onResolve({ filter: /opentelemetry-peer\.cjs$/ }, () => ({ path: `../${peerLoader}`, external: true })),
-    },
-  ],
-} satisfies BuildOptions;
 
 function bundleSources(): Promise<Metafile> {
   const sources = [
@@ -71,49 +32,6 @@ async function bundleOperator(): Promise<Metafile> {
     supported: { "dynamic-import": false },
   });
   return metafile;
-}
-
-/** The console's pages, with their third-party code inside. */
-async function bundleForBrowsers(): Promise<Metafile> {
-  const options = consoleBundles.browser as BuildOptions;
-  return (await build({ ...options, absWorkingDir: root, outdir: join(draft, "console"), metafile: true })).metafile;
-}
-
-/** Bundles third-party modules into one file, and puts a module at the place of each that refers to it. */
-async function bundleModules({ modules, external = [] }: Bundled): Promise<Metafile> {
-  const file = join(vendor, modules[0]!, "bundle.js");
-  const { metafile } = await build({
-    ...common,
-    ...compact,
-    ...embeddedModules,
-    supported: { "dynamic-import": false },
-    // Each is loaded when it is first asked for.
-    stdin: {
-      contents: modules.map((name) => `exports[${JSON.stringify(name)}] = () => require("${name}");`).join("\n"),
-      resolveDir: root,
-    },
-    outfile: file,
-    minifyIdentifiers: minified.has(modules[0]!),
-    external: [...external],
-  });
-  for (const name of modules) {
-    const folder = join(vendor, name);
-    mkdirSync(folder, { recursive: true });
-    const path = relative(folder, file);
-    writeFileSync(
-      join(folder, "index.js"),
-      `module.exports = require("${path.startsWith(".") ? path : `./${path}`}")["${name}"]();\n`,
-    );
-  }
-  return metafile;
-}
-
-/** Keeps the name and version of a third-party package beside its code, for tools that look for them. */
-function describe(packageName: string, types?: string): void {
-  const { name, version, license } = manifestOf(join(installed, packageName));
-  const folder = join(vendor, packageName);
-  mkdirSync(folder, { recursive: true });
-  writeFileSync(join(folder, "package.json"), `${JSON.stringify({ name, version, license, types })}\n`);
 }
 
 /** Folders of this repository's packages for Node, by name. */
@@ -149,10 +67,9 @@ async function main(): Promise<void> {
   const metafiles = await Promise.all([
     bundleSources(),
     bundleOperator(),
-    bundleForBrowsers(),
-    ...bundled.map(bundleModules),
+    bundleForBrowsers(draft),
+    ...bundled.map((each) => bundleModules(draft, each)),
   ]);
-  for (const name of new Set(bundled.flatMap(({ modules }) => modules.map(packageOf)))) describe(name);
   for (const [name, source] of Object.entries(libraries)) {
     writeFileSync(join(draft, `${name}.d.ts`), declarationsOf(name, source, folders));
   }
@@ -161,11 +78,9 @@ async function main(): Promise<void> {
     const target = join(vendor, path);
     mkdirSync(dirname(target), { recursive: true });
     copyFileSync(join(installed, path), target);
-    describe(name, relative(name, path));
+    describe(draft, name, relative(name, path));
   }
-  const thirdParty = bundledFolders(metafiles);
-  writeFileSync(join(draft, "third-party-licenses.txt"), licences(thirdParty));
-  writeFileSync(join(draft, "bom.cdx.json"), `${JSON.stringify(billOfMaterials(thirdParty), null, 2)}\n`);
+  listThirdParty(draft, metafiles);
   rmSync(dist, { recursive: true, force: true });
   renameSync(draft, dist);
 }

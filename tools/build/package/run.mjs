@@ -6,22 +6,40 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { newestSource } from "../workspace/bootstrap.mjs";
 import { ensureInstalled } from "../workspace/install.mjs";
-import { root } from "../workspace/packages.mjs";
+import { root, taggedWith } from "../workspace/packages.mjs";
 
 const { npm_lifecycle_event: event, npm_command: command } = process.env;
 const stamp = join(root, "dist/.built");
 
-/** Returns the exit status. */
-function buildIfStale() {
-  const newest = Math.max(
+function newestInputMs() {
+  return Math.max(
     statSync(join(root, "package-lock.json")).mtimeMs,
     ...["apps", "libs", "tools/build/package"].map((folder) => newestSource(join(root, folder))),
   );
-  if (existsSync(stamp) && statSync(stamp).mtimeMs >= newest) return 0;
-  const args = ["--import", "tsx", join(root, "tools/build/package/build.ts")];
-  const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: "inherit" });
+}
+
+const isOlder = (file, thanMs) => !existsSync(file) || statSync(file).mtimeMs < thanMs;
+
+/** Returns the exit status, as the functions below do. */
+function runBuild(file, ...args) {
+  const command = ["--import", "tsx", join(root, "tools/build/package", file), ...args];
+  return spawnSync(process.execPath, command, { cwd: root, stdio: "inherit" }).status ?? 1;
+}
+
+function buildIfStale() {
+  if (!isOlder(stamp, newestInputMs())) return 0;
+  const status = runBuild("build.ts");
   if (status === 0) writeFileSync(stamp, "");
-  return status ?? 1;
+  return status;
+}
+
+/** The roles' folders are not in the package. `npm pack` builds them too, so that one command prepares all images. */
+function buildStaleRoles() {
+  const newestMs = newestInputMs();
+  const stale = taggedWith("program:role")
+    .map((folder) => basename(folder))
+    .filter((role) => isOlder(join(root, "deploy/image/roles", role, "package.json"), newestMs));
+  return stale.length === 0 ? 0 : runBuild("role.ts", ...stale);
 }
 
 /**
@@ -52,7 +70,7 @@ async function main() {
   const hasBuildTools = existsSync(join(root, "node_modules/typescript"));
   if (event !== "prepare") {
     if (!hasBuildTools) await ensureInstalled();
-    return buildIfStale();
+    return buildIfStale() || (event === "prepack" ? buildStaleRoles() : 0);
   }
   // `npx moldau` in a checkout links the repository like a package, but runs the checkout's own bundles.
   if (command === "exec") return 0;

@@ -11,11 +11,13 @@ import { repeatedStarts } from "./kafka/repeated-starts";
 import { testcontainers } from "./kafka/testcontainers";
 import { zooKeeper } from "./kafka/zookeeper";
 import type { Docker, Part } from "./part";
+import { roleImages } from "./roles/role-images";
 import { rolesPage } from "./roles/roles-page";
 import { testCluster } from "./test-cluster";
 
 const parts: Record<string, Part> = {
   default: defaultImage,
+  "role-images": roleImages,
   roles: rolesPage,
   "test-cluster": testCluster,
   kafka: composeFiles,
