@@ -4,6 +4,7 @@ import { findPostgres, PostgresServer } from "../../../support/connect/postgres-
 import { checkEach, describeUnless } from "../../../support/suites";
 import { formChecks } from "./form-checks";
 import { remedyChecks } from "./remedy-checks";
+import { sessionChecks } from "./session-checks";
 import { sinkChecks } from "./sink-checks";
 import { sourceChecks } from "./source-checks";
 import type { Session, Subject } from "./subject";
@@ -17,7 +18,7 @@ for (const kind of ["postgresql", "mysql", "mariadb"] as const) {
     beforeAll(async () => (server = isPostgres ? await PostgresServer.start() : await MysqlServer.start(kind)));
     afterAll(() => server.stop());
 
-    checkEach<Subject>({ ...formChecks, ...sourceChecks, ...sinkChecks, ...remedyChecks }, () => ({
+    checkEach<Subject>({ ...formChecks, ...sourceChecks, ...sinkChecks, ...remedyChecks, ...sessionChecks }, () => ({
       isPostgres,
       config: {
         "connection.url": `jdbc:${kind}://${server.host}:${server.port}/${isPostgres ? "postgres" : "test"}`,

@@ -127,6 +127,12 @@ export interface Rows {
   readonly rows: readonly (readonly Cell[])[];
 }
 
+export interface StatementOptions {
+  readonly lockWaitSeconds?: number;
+  /** A statement that copies rows then does not lock those that it reads. */
+  readonly readsCommitted?: boolean;
+}
+
 export interface Lock {
   release(): Promise<void>;
 }
@@ -169,6 +175,8 @@ export interface Database {
    * `digest` has 16 hex digits. On a server without such locks, such as a Galera node, it locks nothing.
    */
   lock(digest: string, options: { waits: boolean }): Promise<Lock | undefined>;
+  /** Applies the options to the statements of `work`. Only MySQL has it, because its DDL is in no transaction. */
+  withOptions?(options: StatementOptions, work: () => Promise<void>): Promise<void>;
   /** The clause of ALTER TABLE that gives a column another type, or lets it be null. */
   alteration(table: TableName, column: Column, change: ColumnType | "nullable"): Promise<string>;
   tables(): Promise<(Required<TableName> & { readonly isView: boolean; readonly isPartitioned?: boolean })[]>;

@@ -2,6 +2,7 @@
  * Implements `Database` for MySQL and MariaDB with the driver mysql2: quoting, statements, queries of the catalog, and the
  * classification of the server's errors.
  */
+import { setTimeout as delay } from "node:timers/promises";
 import { ConfigError, DataError, errorKindOf, RetriableError } from "@moldau/connect";
 import { checkedSocket, type ForeignKey, parseForeignKeys } from "@moldau/connectors-kit";
 import mysql from "mysql2";
@@ -14,22 +15,18 @@ import {
   type Lock,
   quoteTable,
   type Rows,
+  type StatementOptions,
   TableLimitError,
   type TableName,
   type Ties,
   unlessUnsupported,
 } from "./database";
 import { CONNECT_TIMEOUT_MS, KEEP_ALIVE_MS, type Login } from "./login";
+import { MysqlSession, VARIABLES } from "./mysql-session";
 import { columnOfField, SCALE_MAX, typeNameOf, typeOfName } from "./mysql-types";
 
-/**
- * Strict mode rejects values that would be cut. NO_BACKSLASH_ESCAPES must be off, because `literal` uses backslashes. The
- * write timeout is raised, because a paused source reads nothing, and the server would end the result after a minute.
- */
-const SESSION =
-  "SET NAMES utf8mb4, time_zone = '+00:00', sql_mode = 'STRICT_ALL_TABLES,NO_AUTO_VALUE_ON_ZERO', net_write_timeout = 2147483";
 const MARIADB_SCALE_MAX = 38;
-const DAY_SECONDS = 86_400;
+const LOCK_PAUSE_MS = 100;
 const NUMBER = /^-?\d+(\.\d+)?$/;
 const DATE_KINDS = new Set(["date", "timestamp", "instant"]);
 
@@ -51,7 +48,7 @@ const ENGINE_LIMITS = /\(errno: (139|185)\b/;
 /** A full disk or table, too many connections, a shutdown, locks, a replica, an interrupted statement. */
 const OUTAGES = new Set([3, 1021, 1030, 1040, 1053, 1114, 1180, 1203, 1205, 1213, 1290, 1317, 1836, 1927, 4031]);
 
-export async function connectMysql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Database> {
+export async function connectMysql(login: Login, usesTls = login.tlsMode !== "disable"): Promise<Mysql> {
   const { host, port, database, user, password, tlsMode, allowPublicKeyRetrieval } = login;
   const client = mysql.createConnection({
     stream: checkedSocket(login.access, login).connect().setNoDelay().setKeepAlive(true, KEEP_ALIVE_MS),
@@ -64,7 +61,8 @@ export async function connectMysql(login: Login, usesTls = login.tlsMode !== "di
     ...(usesTls && { ssl: login.tls }),
     flags: ["-LOCAL_FILES"],
     connectTimeout: CONNECT_TIMEOUT_MS,
-    maxPreparedStatements: 8,
+    charset: "utf8mb4",
+    multipleStatements: true,
     disableEval: true,
     rowsAsArray: true,
     // The driver would turn a shape into objects without its SRID.
@@ -92,6 +90,8 @@ class Mysql implements Database {
   scaleMax = SCALE_MAX;
   private isMariadb = false;
   private checksForeignKeys = true;
+  private session!: MysqlSession;
+  private readonly lockHolders = new Set<Mysql>();
   /** Fails the running statement. The driver does not do that after `destroy`, or while it streams a result. */
   private interrupt: ((error: Error) => void) | undefined;
 
@@ -105,14 +105,24 @@ class Mysql implements Database {
   }
 
   async start(): Promise<void> {
-    await this.query(SESSION);
-    this.isMariadb = (await this.query<string[][]>("SELECT version()"))[0]![0]!.includes("MariaDB");
+    const [[version, charset, collation, ...values]] = await this.send<[string[]]>(`
+      SELECT version(), @@character_set_client,
+        (SELECT default_collate_name FROM information_schema.character_sets WHERE character_set_name = 'utf8mb4'),
+        ${VARIABLES.map((name) => `@@${name}`).join()}`);
+    const found = Object.fromEntries(
+      VARIABLES.map((name, index) => [name, name.endsWith("_timeout") ? Number(values[index]) : values[index]!]),
+    );
+    // A server can be set to ignore the character set that a client names when it connects.
+    if (charset !== "utf8mb4") await this.send("SET NAMES utf8mb4");
+    this.session = new MysqlSession(found, collation!);
+    this.isMariadb = version!.includes("MariaDB");
     if (this.isMariadb) this.scaleMax = MARIADB_SCALE_MAX;
   }
 
   readonly close = (): void => {
     this.login.signal.removeEventListener("abort", this.close);
     this.client.destroy();
+    for (const holder of this.lockHolders) holder.close();
     this.interrupt?.(new Error("the connection was closed"));
   };
 
@@ -174,6 +184,7 @@ class Mysql implements Database {
     } catch (error) {
       throw classify(error, this.login);
     }
+    this.client.unprepare(sql);
     await this.query("ROLLBACK");
     yield { columns, rows };
   }
@@ -237,14 +248,39 @@ class Mysql implements Database {
     );
   }
 
+  /** The lock belongs to a session, so a transaction on a second connection keeps that session until the lock is released. */
   async lock(digest: string, { waits }: { waits: boolean }): Promise<Lock | undefined> {
+    const holder = await connectMysql(this.login);
+    this.lockHolders.add(holder);
+    const release = async (): Promise<void> => {
+      holder.client.off("error", this.close);
+      this.lockHolders.delete(holder);
+      for (const sql of [`DO RELEASE_LOCK('moldau ${digest}')`, "ROLLBACK"])
+        await holder.query(sql).catch(() => undefined);
+      holder.close();
+    };
     try {
-      const [row] = await this.rows(`SELECT GET_LOCK('moldau ${digest}', ${waits ? DAY_SECONDS : 0})`);
-      if (row![0] === "0") return undefined;
+      // A statement that waited would occupy a connection of the pool, which the lock's owner may need.
+      for (;;) {
+        await holder.query("BEGIN");
+        if ((await holder.rows(`SELECT GET_LOCK('moldau ${digest}', 0)`))[0]![0] !== "0") break;
+        if (!waits) return void (await release());
+        await holder.query("ROLLBACK");
+        await delay(LOCK_PAUSE_MS);
+      }
     } catch (error) {
+      await release();
       return unlessUnsupported(error);
     }
-    return { release: async () => void (await this.query(`SELECT RELEASE_LOCK('moldau ${digest}')`)) };
+    // No work may continue without the lock.
+    holder.client.on("error", this.close);
+    return { release };
+  }
+
+  async withOptions(options: StatementOptions, work: () => Promise<void>): Promise<void> {
+    const former = this.session.options;
+    this.session.options = { ...former, ...options };
+    await work().finally(() => (this.session.options = former));
   }
 
   /** MODIFY replaces the whole definition, so it must repeat the column's other attributes. */
@@ -275,7 +311,18 @@ class Mysql implements Database {
     return (await this.query<string[][]>(`SHOW CREATE TABLE ${quoteTable(this, table)}`))[0]![1]!;
   }
 
-  private query<Result>(sql: string): Promise<Result> {
+  private async query<Result>(sql: string): Promise<Result> {
+    const { text, index, cleanup } = this.session.messageOf(sql);
+    try {
+      return index === undefined ? await this.send<Result>(text) : (await this.send<Result[]>(text))[index]!;
+    } catch (error) {
+      const isRejected = ((error as Error).cause as mysql.QueryError | undefined)?.sqlState !== undefined;
+      if (cleanup && isRejected) await this.send(cleanup).catch(() => undefined);
+      throw error;
+    }
+  }
+
+  private send<Result>(sql: string): Promise<Result> {
     return new Promise((resolve, reject) => {
       const fail = (this.interrupt = (error) => reject(classify(error, this.login)));
       this.client.query(sql, (error, result) => (error ? fail(error) : resolve(result as Result)));

@@ -23,21 +23,17 @@ export async function alterInPlace(table: TargetTable, retypes: readonly Retype[
   });
 }
 
-/** Runs `work` in a transaction, which in MySQL covers no DDL. */
+/** In PostgreSQL, `work` runs in one transaction. */
 export async function withShortLockWaits(database: Database, work: () => Promise<void>): Promise<void> {
-  const isMysql = database.dialect === "mysql";
+  if (database.withOptions) return database.withOptions({ lockWaitSeconds: LOCK_WAIT_SECONDS }, work);
   await database.execute("BEGIN");
   try {
-    await database.execute(
-      isMysql ? `SET lock_wait_timeout = ${LOCK_WAIT_SECONDS}` : `SET LOCAL lock_timeout = '${LOCK_WAIT_SECONDS}s'`,
-    );
+    await database.execute(`SET LOCAL lock_timeout = '${LOCK_WAIT_SECONDS}s'`);
     await work();
     await database.execute("COMMIT");
   } catch (error) {
     await database.execute("ROLLBACK");
     throw error;
-  } finally {
-    if (isMysql) await database.execute("SET lock_wait_timeout = DEFAULT");
   }
 }
 

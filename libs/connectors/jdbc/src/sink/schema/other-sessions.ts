@@ -55,13 +55,7 @@ export async function givingWay(database: Database, limit: BlockingLimit, work: 
 
 /** For MySQL, in which a statement that copies rows would otherwise lock all rows that it reads. Call it outside a transaction. */
 export async function withoutReadLocks(database: Database, work: () => Promise<void>): Promise<void> {
-  const rows = await database.rows(
-    "SHOW VARIABLES WHERE variable_name IN ('binlog_format', 'transaction_isolation', 'tx_isolation')",
-  );
-  const variables = new Map(rows.map(([name, value]) => [String(name), String(value)]));
+  const [format] = await database.rows("SHOW VARIABLES LIKE 'binlog_format'");
   // A server that logs statements needs those locks, and rejects writes at the lower level.
-  if (variables.get("binlog_format") === "STATEMENT") return work();
-  const former = (variables.get("transaction_isolation") ?? variables.get("tx_isolation"))!.replace("-", " ");
-  await database.execute("SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED");
-  await work().finally(() => database.execute(`SET SESSION TRANSACTION ISOLATION LEVEL ${former}`));
+  await database.withOptions!({ readsCommitted: format?.[1] !== "STATEMENT" }, work);
 }
