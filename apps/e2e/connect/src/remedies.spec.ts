@@ -105,6 +105,33 @@ test.each([
   expect(await errorsOf(counter(keys))).toEqual([expect.stringContaining(advice)]);
 });
 
+test.each<[string, Properties]>([
+  ["transaction.boundary", counter({ "transaction.boundary": "connector" })],
+  [
+    "request.body.format",
+    {
+      "connector.class": "HttpSink",
+      topics: "hook",
+      "request.body.format": "json",
+      "regex.patterns": "a",
+      "regex.replacements": "b",
+    },
+  ],
+  [
+    "http.offset.mode",
+    { "connector.class": "HttpSource", "topic.name.pattern": "polled", "http.offset.mode": "SIMPLE_INCREMENTING" },
+  ],
+])("a configuration is accepted with the %s that its rejection advises", async (key, keys) => {
+  await using api = createServer((_request, response) => response.end("[]"));
+  await once(api.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(api.address() as AddressInfo).port}`;
+  const addressKey = { HttpSink: "http.api.url", HttpSource: "url" }[keys["connector.class"]!];
+  const properties = { name: "advised", ...keys, ...(addressKey && { [addressKey]: url }) };
+  const advised = advisedSettings((await errorsOf(properties)).join(" ")).find((each) => key in each);
+  expect(advised).toBeDefined();
+  expect(await errorsOf({ ...properties, ...advised })).toEqual([]);
+});
+
 test("a stored connector with such a key still runs", async () => {
   const sink = fileSink("stored", { ...PLAIN, fiel: "x" });
   await fixture.send("stored", [3]);

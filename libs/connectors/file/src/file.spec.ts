@@ -95,6 +95,19 @@ it("rejects UTF-16 without a byte order mark", async () => {
   await source.close();
 });
 
+it("continues with a rejected line once the file is saved as its error advises", async () => {
+  writeFileSync(file, Buffer.from("ok\r\n\x80 5\r\nend\r\n", "latin1"));
+  const first = await testSource(fileSource, { config });
+  expect(await take(first, 1)).toEqual(["ok"]);
+  const offsets = first.commit();
+  await expect(first.take(1)).rejects.toThrow("UTF-8 without a byte order mark");
+  await first.close();
+  writeFileSync(file, "ok\r\n€ 5\r\nend\r\n");
+  const second = await testSource(fileSource, { config, offsets });
+  expect(await take(second, 2)).toEqual(["€ 5", "end"]);
+  await second.close();
+});
+
 it("rejects a line that is not text, and goes on", async () => {
   writeFileSync(file, Buffer.from("a\n\xff\nb\n", "latin1"));
   const source = await testSource(fileSource, { config, tolerateErrors: true });

@@ -1,4 +1,4 @@
-// A capture computes the generated columns that PostgreSQL's stream lacks, and names their fields in the schema of the row.
+// Change capture computes the generated columns that PostgreSQL's stream lacks, and names their fields in the schema of the row.
 // The schemas of the fields cannot hold that mark, because in Avro, fields of one named type share its parameters.
 import type { Schema } from "@moldau/connect";
 

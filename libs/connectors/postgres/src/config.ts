@@ -153,15 +153,15 @@ export const postgresConfig = {
   },
   "include.unknown.datatypes": {
     type: "boolean",
-    default: true,
-    documentation: "Whether columns of other types are included, as the bytes of their text. Debezium leaves them out.",
+    documentation:
+      "Without this key, a column of another type has its text. As in Debezium, `true` selects the bytes of that text, and `false` leaves the column out.",
   },
-  "provide.base.types": {
+  "exact.types": {
     type: "boolean",
     default: true,
     importance: "low",
     documentation:
-      "Whether the schemas of a capture name ranges and types without a mapping, so that SQL does not take them for text.",
+      "With `false`, schemas do not name ranges and other types that look like text, as in Debezium. Outside a capture, a `numeric` then also loses its trailing zeros, and events lack the generated columns that the server does not send.",
   },
   "unavailable.value.placeholder": {
     type: "string",
@@ -198,6 +198,11 @@ export const postgresConfig = {
 } as const satisfies ConfigDefinition;
 
 export type PostgresConfig = ConfigOf<typeof postgresConfig>;
+
+/** Whether events have the scales of numerics, and all generated columns. */
+export function keepsAllValues(config: Pick<PostgresConfig, "capture" | "exact.types">): boolean {
+  return config.capture || config["exact.types"];
+}
 
 export const postgresKeys = {
   otherKeys: changeCaptureKeys.otherKeys,

@@ -1,4 +1,5 @@
 import { Decimal, requireConfig, Schemas, type SinkRecord } from "@moldau/connect";
+import { advisedSettings } from "@moldau/e2e-support";
 import { searchKeys } from "./config";
 import { additionOf, documentOf } from "./documents";
 import { failureOf, verdictOf } from "./failures";
@@ -59,6 +60,14 @@ it.each<[Partial<SinkRecord>, RegExp]>([
   expect(() => linesOf({}, record)).toThrow(
     expect.objectContaining({ name: "DataError", message: expect.stringMatching(message) }),
   );
+});
+
+it.each<[Partial<SinkRecord>, string]>([
+  [{ key: null }, '"_id":"users+1+7"'],
+  [{ value: null }, '{"delete":'],
+])("accepts the record %j with the setting that its rejection advises", async (record, action) => {
+  const [advised] = advisedSettings(await Promise.try(() => linesOf({}, record)).then(() => "", String));
+  expect(linesOf(advised!, record)![0]).toContain(action);
 });
 
 it.each<[Record<string, string>, RegExp]>([

@@ -1,7 +1,6 @@
 // The defaults that decided the encodings of a connector before release 0.8, and that differ today. The stored data that needs
 // this file: connectors that an earlier release or Kafka's workers created, whose topics, tables and files have those encodings.
 // The worker writes the keys into their configurations, so that plug-ins see only ordinary keys.
-import { isCapture } from "./capture-keys";
 
 type Keys = Readonly<Record<string, string>>;
 
@@ -9,13 +8,13 @@ type Keys = Readonly<Record<string, string>>;
 const FORMER_DEFAULTS: readonly { readonly classes: RegExp; keys(config: Keys): Keys }[] = [
   {
     classes: /(^|\.)Postgres(Connector)?$/,
-    keys: (config) => ({
+    keys: () => ({
       "interval.handling.mode": "numeric",
       "varbit.handling.mode": "bytes",
       "timetz.handling.mode": "utc",
       "include.unknown.datatypes": "false",
       "datatype.propagate.source.type": "",
-      ...(isCapture(config) && { "provide.base.types": "false" }),
+      "exact.types": "false",
     }),
   },
   {

@@ -130,6 +130,20 @@ export function postgresIncidents(worker: Worker): void {
     await db.untilCopied("n", after!);
   });
 
+  test("with the fewest keys, a new table gets scales, NaN, generated values and the text of other types", async () => {
+    await using db = await scene(
+      "exact",
+      `CREATE TYPE pair AS (a int, b text);
+      CREATE TABLE t (id int PRIMARY KEY, n numeric, twice int GENERATED ALWAYS AS (id * 2) STORED, q tsquery, p pair);
+      INSERT INTO t (id, n, q, p) VALUES (1, 1.50, 'a & b', (1, 'x'))`,
+    );
+    await db.capture();
+    await db.copy({ "auto.create": true });
+    await db.query("INSERT INTO t (id, n) VALUES (2, 'NaN')");
+    await until("the table is created", () => db.query("SELECT FROM copy.t").catch(() => false));
+    await db.untilCopied("concat_ws(' ', n, twice, q, p)", ["1.50 2 'a' & 'b' (1,x)", "NaN 4"]);
+  });
+
   test("a mask whose predicate matches no table's topic is rejected", async () => {
     await using db = await scene("masked", `${tables("ssn text")} INSERT INTO t VALUES (1, '123')`);
     const masking = (pattern: string) =>
@@ -182,7 +196,7 @@ export function postgresIncidents(worker: Worker): void {
   });
 
   test("a table without a key, and a column without a mapping", async () => {
-    const sql = `${tables("lsn pg_lsn", "lsn bytea")} CREATE TABLE log (id int); INSERT INTO t VALUES (1, '0/1');
+    const sql = `${tables("lsn pg_lsn")} CREATE TABLE log (id int); INSERT INTO t VALUES (1, '0/1');
       CREATE PUBLICATION dbz_publication FOR TABLE t, log`;
     await using db = await scene("unusual", sql);
     await db.capture();
@@ -191,7 +205,7 @@ export function postgresIncidents(worker: Worker): void {
       await db.query("ALTER TABLE log ADD PRIMARY KEY (id); UPDATE log SET id = 1");
     });
     await db.copy();
-    await db.untilCopied("(lsn IS NOT NULL)", ["true"]);
+    await db.untilCopied("lsn", ["0/1"]);
   });
 
   test("a slot that was dropped or advanced", async () => {

@@ -122,7 +122,7 @@ export async function startPostgres(programs?: string): Promise<Dialect> {
       ...(isVersion18 ? ["generated key", "generated virtual"] : []),
     ],
     types: { all, key, added },
-    captureTypes: [
+    exactTypes: [
       ["numeric", "1.50", "1.5", "100.000", "'NaN'", "'-Infinity'"],
       ["numeric[]", "'{0.10,NULL,Infinity}'", "'{0.1}'"],
     ],

@@ -78,7 +78,7 @@ export class Scenario {
     };
     // In earlier releases, only a capture repairs its topics.
     this.isCapture = focus ? Boolean(focus.isCapture) : release !== undefined || seed % 4 === 3;
-    const exact = (this.isCapture && !release && dialect.captureTypes) || [];
+    const exact = (!release && dialect.exactTypes) || [];
     const types = { ...dialect.types, key: focused(key), all: focused([...dialect.types.all, ...exact, ...exact]) };
     this.isViaRoot = focus ? focus.isViaRoot : dialect.isPostgres && !release && orDefault(dice.oneIn(3), false);
     this.workload = new Workload(
@@ -197,7 +197,6 @@ export class Scenario {
   private hasCause(warning: string): boolean {
     const hasRun = (statement: string) => this.trace.some((line) => new RegExp(`^(${statement})\\b`).test(line));
     if (warning.startsWith(".*ghost.* in table.exclude.list matches no table")) return true;
-    if (/generated columns? .*left out/.test(warning)) return !this.isCapture && hasRun("CREATE TABLE .* STORED");
     if (/tables are compared with their topics/.test(warning)) return this.hasLostCommits;
     const incomplete = /^Some events of \w+\.([a-z\d]+)\w* have a placeholder/.exec(warning)?.[1];
     if (incomplete && warning.includes("deferrable key"))
@@ -386,7 +385,7 @@ export class Scenario {
     });
     await dialect.query(
       "copy",
-      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns }, { generates: dialect.isPostgres && !this.isCapture })}`,
+      `DROP TABLE IF EXISTS ${name}; ${createTable({ ...table, columns }, { generates: false })}`,
     );
     const sink = await testSink(
       { ...this.options.subject.debeziumSink, validate: undefined },

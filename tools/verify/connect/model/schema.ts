@@ -81,8 +81,8 @@ export interface Dialect {
   readonly traits: readonly string[];
   /** `added` are the types for which the sink creates a column with the same text. */
   readonly types: Readonly<Record<"all" | "key" | "added", readonly ColumnType[]>>;
-  /** Types with values that only a capture keeps exactly. */
-  readonly captureTypes?: readonly ColumnType[];
+  /** Types with values that Debezium does not keep exactly. */
+  readonly exactTypes?: readonly ColumnType[];
   query(database: "shop" | "copy", sql: string): Promise<Row[]>;
   /** Runs statements in `shop` as the administrator. */
   administer(sql: string): Promise<unknown>;

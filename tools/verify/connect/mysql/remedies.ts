@@ -46,5 +46,8 @@ export async function checkRemedies(server: MysqlServer): Promise<string> {
     ),
     /needs the binlog/,
   );
-  return `${CASES.length} remedies work`;
+  const leaking = { "include.query": true, "column.exclude.list": "advised.t.v" };
+  const [advised] = advisedSettings((await read(leaking)).warnings.join(" "));
+  assert.deepEqual(await read({ ...leaking, ...advised! }), { value: "null", warnings: [] });
+  return `${CASES.length + 1} remedies work`;
 }

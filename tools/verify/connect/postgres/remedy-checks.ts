@@ -17,6 +17,21 @@ const CASES: readonly (readonly [type: string, value: string, keys: Record<strin
 ];
 
 export const remedyChecks: Record<string, Check> = {
+  async "the remedies for a shared topic and for a missing generated column work"(server) {
+    const { config } = await prepare(
+      server,
+      `CREATE TABLE "订单" (id int PRIMARY KEY, twice int GENERATED ALWAYS AS (id * 2) STORED); CREATE TABLE "客户" (id int PRIMARY KEY)`,
+    );
+    const warningsOf = async (keys: object): Promise<string[]> => {
+      const lines: string[] = [];
+      await testSource(postgresConnector, { config: { ...config, ...keys }, onLog: (_, line) => lines.push(line) });
+      return lines;
+    };
+    const advised = advisedSettings((await warningsOf({ "exact.types": false })).join(" "));
+    assert.deepEqual(advised.flatMap(Object.keys).sort(), ["exact.types", "topic.naming.strategy"]);
+    assert.deepEqual(await warningsOf(Object.fromEntries(advised.flatMap(Object.entries))), []);
+  },
+
   async "the remedy for each value that a setting cannot represent works"(server) {
     const { config, sql } = await prepare(server, "");
     /** Returns the value, and the error and the warnings. */

@@ -52,7 +52,7 @@ export const streamChecks: Record<string, Check> = {
   },
 
   async "a value without a representation is rejected, and masked columns stay hidden"(server) {
-    const { config, sql } = await prepare(server, "CREATE TABLE t (id int PRIMARY KEY, n numeric, card text)");
+    const { config, sql } = await prepare(server, "CREATE TABLE t (id int PRIMARY KEY, n numeric(5), card text)");
     const task = await RunningTask.start({
       config: { ...config, "column.mask.with.1.chars": ".*card" },
       tolerateErrors: true,

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createPrivateKey } from "node:crypto";
 import { ConfigError, testSource } from "@moldau/connect";
 import { postgresConnector } from "@moldau/connectors-postgres";
+import { advisedSettings } from "@moldau/e2e-support";
 import { identity } from "../../../../libs/drivers/net/src/testing/certificates";
 import { eventually, freePort } from "../../../support/cluster";
 import { RunningTask, type TaskOptions } from "./running-task";
@@ -44,7 +45,9 @@ export const validationChecks: Record<string, Check> = {
       return lines.join("\n");
     };
     assert.match(await warningsOf({ "publication.autocreate.mode": "all_tables" }), /rejects UPDATE.*public.keyless/);
-    await assert.rejects(warningsOf({ "table.include.list": "public.keyless" }), /would make PostgreSQL reject/);
+    const keyless = { "table.include.list": "public.keyless" };
+    const [advised] = advisedSettings(await warningsOf(keyless).then(() => "", String));
+    assert.match(await warningsOf({ ...keyless, ...advised! }), /rejects UPDATE.*public.keyless/);
     assert.match(await warningsOf({ "table.include.list": "t" }), /^No table matches[^\n]*$/);
 
     const filtered = { "publication.autocreate.mode": "filtered", "table.include.list": "public.t" };

@@ -115,7 +115,7 @@ describe("former defaults", () => {
 
   it("keep the schemas of a capture", () => {
     const config = { name, "connector.class": "PostgresConnector", capture: "true" };
-    expect(convertConnector(workerWith(config), config).config["provide.base.types"]).toBe("false");
+    expect(convertConnector(workerWith(config), config).config["exact.types"]).toBe("false");
   });
 
   it("do not reach a new connector, or its replacement", () => {

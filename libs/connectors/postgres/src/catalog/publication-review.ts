@@ -12,6 +12,7 @@ import {
   type TableId,
 } from "@moldau/connectors-change-capture";
 import { incident, incidentKeyOf } from "@moldau/problems";
+import { keepsAllValues } from "../config";
 import type { Connection } from "../connection/connection";
 import { missingPublication } from "../connection/remedies";
 import { isNewTable, reviewStorage } from "../events/storage-review";
@@ -261,8 +262,8 @@ export function publicationWarnings(
       "The replica identity of these tables lacks their primary key. Deletes need REPLICA IDENTITY FULL, or the index's columns in message.key.columns",
     ),
     ...warningAbout(
-      publication.hasGeneratedColumns || config.capture ? [] : generated,
-      "These generated columns are left out, unless a publication of PostgreSQL 18 includes them (publish_generated_columns)",
+      publication.hasGeneratedColumns || keepsAllValues(config) ? [] : generated,
+      "These generated columns are left out, unless you set exact.types=true",
     ),
   ];
 }

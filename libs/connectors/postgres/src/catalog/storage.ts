@@ -15,9 +15,9 @@ export interface TableStorage {
   readonly columns: Readonly<Record<string, readonly [name: string, version: string]>>;
   /** The types, by `attnum`, as `OID:MODIFIER`. Connector states that releases up to 0.6 stored lack them. */
   readonly types?: Readonly<Record<string, string>> | undefined;
-  /** The OID of each generated column's expression, by `attnum`. It is kept only by a capture. */
+  /** The OID of each generated column's expression, by `attnum`. It is not kept with `exact.types=false`, except by a capture. */
   readonly expressions?: Readonly<Record<string, string>> | undefined;
-  /** The `attnum`s of the primary key, or else of the replica identity's index. It is kept only by a capture. */
+  /** The `attnum`s of the primary key, or else of the replica identity's index. It is not kept with `exact.types=false`, except by a capture. */
   readonly key?: string | null | undefined;
   /** The labels of the enums in its columns, by OID. */
   readonly labels: Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 // Reads the definitions of tables from the system catalogs.
 import { isViewTableSql } from "@moldau/connectors-kit";
 import type { TableId } from "@moldau/connectors-change-capture";
-import type { PostgresConfig } from "../config";
+import { keepsAllValues, type PostgresConfig } from "../config";
 import type { Connection } from "../connection/connection";
 import { tableIdentifier } from "../connection/sql";
 import type { TableScope } from "../events/task-scope";
@@ -209,7 +209,7 @@ export async function describeTable(
     return numbers?.includes(number) ?? (!isStreamed || isSentByDefault(column));
   });
   // A column list may be meant to withhold the values from which a column is generated.
-  const wanted = scope.config.capture && !numbers ? all : sent;
+  const wanted = keepsAllValues(scope.config) && !numbers ? all : sent;
   const denied = wanted.filter((column) => column.isDenied && !sent.includes(column));
   for (const { name } of location ? denied : [])
     scope.warnOnce(

@@ -173,7 +173,7 @@ export class CapturedTable {
     const onOffsetLost = () => this.scope.warnOnce(lostOffsets);
     let type = columnType({ config, types, moneyScale, onOffsetLost }, typeOid, column.typeModifier);
     // Without one of its columns, a key would not be unique.
-    if (config["include.unknown.datatypes"] || this.table.key.includes(name)) type ??= unknownType(config);
+    if (config["include.unknown.datatypes"] !== false || this.table.key.includes(name)) type ??= unknownType(config);
     if (type === undefined) {
       if (capture.capturesColumn(this.table, name))
         this.scope.warnOnce(
@@ -197,7 +197,7 @@ export class CapturedTable {
     const { config } = this.scope;
     const columns = this.columns.map(({ name, schema, typeName, placeholder, type }) => {
       const { length, scale, asKey } = type;
-      const baseType = config.capture && config["provide.base.types"] ? disguisedTypeOf(type) : undefined;
+      const baseType = config["exact.types"] ? disguisedTypeOf(type) : undefined;
       const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
       const isComputed = current.unsent.some((each) => each.name === name);
       return { name, schema, typeName, placeholder, length, scale, isComputed, baseType, asKey: key };

@@ -16,6 +16,7 @@ import {
   type TableStorage,
 } from "../catalog/storage";
 import type { ListedTable } from "../catalog/tables";
+import { keepsAllValues } from "../config";
 import type { Connection } from "../connection/connection";
 import type { TableScope } from "./task-scope";
 import { forgetWritten, reviewWritten } from "./written-tables";
@@ -112,7 +113,7 @@ export async function reviewStorage(scope: TableScope, connection: Connection, r
   }
   for (const { oid, parts, columns, types, expressions, key, labels, memberships } of tables.map(({ now }) => now)) {
     const known: KnownStorage = { name: qualifiedName(streamed.get(oid)!), parts, columns, types, labels, memberships };
-    state.set(`storage:${oid}`, JSON.stringify(config.capture ? { ...known, expressions, key } : known));
+    state.set(`storage:${oid}`, JSON.stringify({ ...known, ...(keepsAllValues(config) && { expressions, key }) }));
   }
   state.set(TABLES, JSON.stringify([...streamed.keys()]));
   state.set(NEWEST_OID, String(review.all.at(-1)?.oid ?? 0));

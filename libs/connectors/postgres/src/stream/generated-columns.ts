@@ -1,4 +1,4 @@
-// The stream lacks virtual columns, and before PostgreSQL 18 stored ones too. A capture has the server compute them from the
+// The stream lacks virtual columns, and before PostgreSQL 18 stored ones too. The task has the server compute them from the
 // other values of each change, so that an event has the values of its own time. What cannot be computed is read from the table.
 import type { Generation } from "../catalog/generations";
 import type { CatalogColumn, TableDefinition } from "../catalog/tables";

@@ -9,6 +9,7 @@ const DEBEZIUM_MODES = {
   "interval.handling.mode": "numeric",
   "varbit.handling.mode": "bytes",
   "timetz.handling.mode": "utc",
+  "exact.types": "false",
 };
 
 /** A name that ends with [] is an array. */
@@ -50,8 +51,8 @@ describe("columnType", () => {
     expect(typeOf(name).convert(text)).toEqual(expected);
   });
 
-  it("keeps the scale of a capture's numeric, except in a key", () => {
-    const { convert, asKey } = typeOf("numeric", { capture: "true" });
+  it("keeps the scale of a numeric, except in a key", () => {
+    const { convert, asKey } = typeOf("numeric", { "exact.types": "true" });
     expect(convert("1.20")).toEqual({ scale: 2, value: Buffer.from([120]) });
     for (const [text, key] of Object.entries({ "1.20": "1.2", "10.0": "10", NaN: "NaN" }))
       expect(asKey!.map(convert(text))).toEqual(convert(key));

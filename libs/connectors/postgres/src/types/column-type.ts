@@ -9,7 +9,7 @@ import {
 } from "@moldau/connectors-change-capture";
 import { int64 } from "@moldau/rows";
 import type { CatalogTypes } from "../catalog/types";
-import type { PostgresConfig } from "../config";
+import { keepsAllValues, type PostgresConfig } from "../config";
 import { exactNumeric, withoutTrailingZeros } from "./exact-numeric";
 import { geometricTypes } from "./geometry";
 import { parseArray, parseBits, parseHstore, parseMoney } from "./literals";
@@ -113,8 +113,9 @@ export function columnType(context: TypeContext, oid: number, modifier: number):
   };
 }
 
-/** The representation with `include.unknown.datatypes`. */
+/** The representation of a type without a mapping. */
 export function unknownType(config: PostgresConfig): ColumnType {
+  if (config["include.unknown.datatypes"] === undefined) return { kind: "unknown", ...text(Schemas.string()) };
   const { schema, convert } = binaryType(config["binary.handling.mode"]);
   return { kind: "unknown", schema, convert: (value) => convert(Buffer.from(value)) };
 }
@@ -128,7 +129,7 @@ function baseType(
   const precision = modifier < 0 ? 6 : modifier;
   switch (name) {
     case "numeric":
-      if (config.capture && modifier < 0 && config["decimal.handling.mode"] === "precise") return exactNumeric;
+      if (keepsAllValues(config) && modifier < 0 && config["decimal.handling.mode"] === "precise") return exactNumeric;
       return numeric(config["decimal.handling.mode"], modifier);
     case "money":
       return money(config, moneyScale);

@@ -1,4 +1,4 @@
-// A `numeric` without a scale in a capture. Debezium drops its trailing zeros, and has no form for NaN and the infinities.
+// A `numeric` without a scale. Debezium drops its trailing zeros, and has no form for NaN and the infinities.
 import { type Column, decimalType, type Representation } from "@moldau/connectors-change-capture";
 import { KEEPS_SCALE, logicalText, logicalTypeOf, NON_FINITE_SCALES } from "@moldau/rows";
 
