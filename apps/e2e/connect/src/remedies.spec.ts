@@ -106,7 +106,15 @@ test.each([
 });
 
 test.each<[string, Properties]>([
-  ["transaction.boundary", counter({ "transaction.boundary": "connector" })],
+  [
+    "transaction.boundary",
+    {
+      "connector.class": "FileStreamSource",
+      topic: "lines",
+      file: join(folder, "lines"),
+      "transaction.boundary": "connector",
+    },
+  ],
   [
     "request.body.format",
     {
