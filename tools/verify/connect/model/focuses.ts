@@ -25,7 +25,7 @@ const partitioned = { ...postgres, publication: "filtered", trait: "partitioned"
 export const FOCUSES: Readonly<Record<string, Focus>> = {
   "deferrable-key": { ...postgres, trait: "deferrable" },
   "large-values": { ...postgres, types: /generate_series/ },
-  "new-partition": { ...partitioned, migration: /^(?!.*DROP).*PARTITION OF/s },
+  "new-partition": { ...partitioned, migration: /^(?!.*DROP).*PARTITION OF/s, needsNoRepair: true },
   "attached-partition": { ...partitioned, isViaRoot: true, migration: /ghost.*ATTACH/s },
   "returned-partition": { ...partitioned, isViaRoot: true, migration: /DETACH/ },
   "brief-partition": { ...partitioned, isViaRoot: true, migration: /PARTITION OF.*DROP/s },

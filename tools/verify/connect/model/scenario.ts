@@ -286,7 +286,9 @@ export class Scenario {
     if (kind === 7 && !dialect.isPostgres)
       return this.execute([dice.oneIn(4) ? "SET GLOBAL binlog_row_metadata = FULL" : "FLUSH BINARY LOGS"]);
     if (kind === 7 && this.setting === "filtered") return this.startSecondConnector();
-    if (kind === 8 && dice.oneIn(2) && this.setting !== "partial") return this.execute(workload.newTable());
+    // A table that joins a filtered publication gets a snapshot.
+    const mayAddTable = this.setting !== "partial" && !this.options.focus?.needsNoRepair;
+    if (kind === 8 && dice.oneIn(2) && mayAddTable) return this.execute(workload.newTable());
     if (kind < 16 || this.setting === "partial" || this.options.release || this.options.focus)
       return this.execute(workload.transaction());
     // The snapshot's locks would block the migration for ever, because nothing takes its records meanwhile.
