@@ -108,7 +108,7 @@ export const SERVER_KEYS = {
     type: "int",
     min: 0,
     aliases: ["commit.interval.ms"],
-    defaultText: "100; 1000 with `at_least_once`",
+    defaultText: "100; 200 in the shared graph; 1000 with `at_least_once`",
     documentation: "The shortest time between commits.",
   },
   "ksql.streams.cache.max.bytes.buffering": {
