@@ -12,7 +12,7 @@ export interface FunctionDefinition {
 }
 
 /**
- * Declares a function. Functions are synchronous; an exception fails the row, not the query. Several declarations of
+ * Declares a function. Functions are synchronous; an exception counts as a failed expression. Several declarations of
  * one name and kind are its variants.
  * @throws Error for an invalid name or type
  */

@@ -48,7 +48,7 @@ type AnyAggregate = UserAggregate<string[], string, string>;
 type AnyFunction = UserScalar<string[], string> | UserTable<string[], string> | AnyAggregate;
 
 /**
- * Declares a function. Functions are synchronous; an exception fails the row, not the query. Several declarations of
+ * Declares a function. Functions are synchronous; an exception counts as a failed expression. Several declarations of
  * one name and kind are its variants.
  * @throws Error for an invalid name or type, or for a missing or asynchronous method
  */
