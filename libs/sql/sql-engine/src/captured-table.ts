@@ -134,7 +134,8 @@ export async function capturedColumns(
   const columns = [...all, ...declared.filter((each) => !has(all, each))].map((column): Column => {
     const field = fields[indexOfField(fields, column.name)];
     const { rejectsMicros, timeDigits = 0 } = capture.changeFormat!;
-    const needsMicros = rejectsMicros && (timeDigits > 3 || (field && cutsTimes(field.type, column.type)));
+    const isCut = field && cutsTimes(field.type, column.type);
+    const needsMicros = rejectsMicros && (timeDigits > 3 || isCut);
     // A name in lower case needs no quotes in PostgreSQL.
     const hasCapitals = field && field.name !== field.name.toLowerCase() && !declared.includes(column);
     const isWatched =

@@ -22,8 +22,8 @@ export function failIfRequired(error: ValueError, subject: string, environment: 
   const { isStandard, isStrict, isView, startMs } = environment;
   if (isView) return;
   const problem = `Cannot compute ${subject}: ${error.message.replace(/\.?$/, ".")}`;
-  if (isStandard && (error instanceof Overflow || (isStrict && startMs !== undefined)))
-    throw new FailedExpression(problem);
+  const isStrictPull = isStrict && startMs !== undefined;
+  if (isStandard && (error instanceof Overflow || isStrictPull)) throw new FailedExpression(problem);
   if (!failsOnExpression(environment)) return;
   throw new FailedExpression(
     `${problem} Exclude such values with WHERE or CASE, or get NULL for them with SET '${FAILS_ON_EXPRESSION}' = 'false';`,
