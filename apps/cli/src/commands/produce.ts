@@ -151,7 +151,7 @@ async function run(session: Session, topic: string, options: Options): Promise<v
       skipsEmpty: options.schema !== undefined && !options.emptyIsNull,
       enqueue(line, listener) {
         const { key, value } = keyAndValue(line, lineOptions);
-        const record = { topic, partition: options.partition, timestampMs: Date.now(), key, value, headers };
+        const record = { topic, partition: options.partition, key, value, headers };
         producer.enqueue(encode ? encode(record) : record, listener);
       },
       flush: () => producer.flush(),

@@ -211,7 +211,8 @@ export class BufferedProducer implements Producer, ProducerQueue {
 
   enqueue(record: RecordToSend, listener: DeliveryListener): void {
     if (this.closed !== undefined) throw closedError();
-    if (isPlain(record) && this.pack(record, listener)) return;
+    const plain = isPlain(record) ? record : asPlain(record);
+    if (plain && this.pack(plain, listener)) return;
     this.accept(readRecord(record, this.memory), listener, undefined);
   }
 
