@@ -13,7 +13,10 @@ export function nextSteps(folder: string, result: InitResult): string {
   const paragraphs =
     added.length > 0
       ? [headline, table(folder, added, nodes), startSteps(folder, added[0]!)]
-      : [`No node was added to the cluster in ${folder}, which has these:`, table(folder, nodes, nodes)];
+      : [
+          `No node was added to the cluster in ${folder}. A host has one node of each role, and the cluster has these:`,
+          table(folder, nodes, nodes),
+        ];
   for (const { name, host } of recertified)
     paragraphs.push(`Copy ${join(folder, name, "tls.crt")} to ${host}, because it has further names now.`);
   if (isNew) {
