@@ -46,9 +46,12 @@ export class TieredCluster extends TestCluster {
         return call(key, ...rest);
       };
     }
+    let runningChecks = 0;
     const list = async function* (this: TieredCluster, ...args: Parameters<ObjectStore["list"]>) {
       await this.intercept("list", args[0]);
-      yield* this.bucket.list(...args);
+      // Files in memory have no age, so a sweep would take the scratch object of a starting broker for an abandoned one.
+      for await (const entry of this.bucket.list(...args))
+        if (runningChecks === 0 || !entry.key.startsWith("probe-")) yield entry;
     };
     objects.list = list.bind(this);
     this.tiering = {
@@ -56,7 +59,13 @@ export class TieredCluster extends TestCluster {
       sizes: { chunkBytes: 200, segmentsPerPage: 3, requestTimeoutMs: 60_000 },
       async openStore() {
         await claimed;
-        return { objects, enforcesConditions: (options) => enforcesConditions(objects, options) };
+        return {
+          objects,
+          enforcesConditions(options) {
+            runningChecks++;
+            return enforcesConditions(objects, options).finally(() => runningChecks--);
+          },
+        };
       },
     };
   }
