@@ -317,4 +317,22 @@ describe("definitions of views", () => {
     await client.query("DROP VIEW marts.people CASCADE");
     expect(await views()).toEqual([]);
   });
+
+  it.each(["", "marts."])("tell a name in upper case from that in lower case, with the prefix '%s'", async (schema) => {
+    const [lower, upper] = [`${schema}rep`, `${schema}"REP"`];
+    const create = (name: string, select: string) => client.query(`CREATE OR REPLACE VIEW ${name} AS ${select}`);
+    await create(lower, "SELECT name FROM customers WHERE id = 1");
+    for (const text of [`SELECT * FROM ${upper}`, `DROP VIEW ${upper}`, `CREATE VIEW wrong AS SELECT * FROM ${upper}`])
+      await expect(client.query(text)).rejects.toMatchObject({ code: "42P01" });
+    await create(`${schema}draft`, "SELECT name FROM customers WHERE id = 2");
+    await client.query(`ALTER VIEW ${schema}draft RENAME TO "REP"`);
+    await create(upper, "SELECT upper(name) AS name FROM customers WHERE id = 2");
+    await create(`${schema}pair`, `SELECT rep.name AS a, "REP".name AS b FROM ${lower}, ${upper}`);
+    await eventually(async () => expect(await rows(`SELECT a, b FROM ${schema}pair`)).toEqual([["Ada", "BOB"]]));
+    expect(await rows(`SELECT name FROM ${upper}`)).toEqual([["BOB"]]);
+    expect(await rows("SELECT viewname FROM pg_views WHERE viewname ~* '^rep' ORDER BY 1")).toEqual([["REP"], ["rep"]]);
+    await client.query(`DROP VIEW ${upper} CASCADE`);
+    expect(await rows(`SELECT name FROM ${lower}`)).toEqual([["Ada"]]);
+    await client.query(`DROP VIEW ${lower}`);
+  });
 });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import type { Field } from "@moldau/rows";
 import { findRelation, originOf, prefixesOf, qualifiedName, type RelationName, type Source } from "@moldau/sql";
-import { publicName, swapCase } from "../dialect/names";
+import { publicName, storedViewName, swapCase, upperCaseViewName } from "../dialect/names";
 import type { Settings } from "../session/settings";
 
 export const NAMESPACE_OIDS = { pg_catalog: 11, public: 2200, information_schema: 13_000 } as const;
@@ -57,8 +57,9 @@ function placeOf(source: Source, sources: Sources): Pick<Relation, "schema" | "n
   const usualNames = [table, `${schema}_${table}`, `${schema}.${table}`].map((each) => each.toUpperCase());
   if (table !== "" && usualNames.includes(source.name.toUpperCase())) return { schema, name: table };
   const [, own, name] = (source.view && /^([^.]+)\.(.+)$/.exec(source.name)) || [];
-  if (own !== undefined) return { schema: publicName(own, () => false), name: publicName(name!, () => false) };
-  return { schema: "public", name: publicName(source.name, (each) => sources.has(each)) };
+  const upper = source.view && upperCaseViewName(name ?? source.name);
+  if (own !== undefined) return { schema: publicName(own, () => false), name: upper ?? publicName(name!, () => false) };
+  return { schema: "public", name: upper ?? publicName(source.name, (each) => sources.has(each)) };
 }
 
 /** The columns with the names that clients see. */
@@ -74,11 +75,25 @@ function foldedColumns({ columns }: Source): Source["columns"] {
   return columns.map((column) => ({ ...column, name: publicName(column.name, (name) => names.has(name)) }));
 }
 
+/** The name that a view has in the catalog. It is the same object, unless the client has written it in upper case and in quotes. */
+export function asViewName(written: RelationName): RelationName {
+  const { text, path, at } = written;
+  const name = storedViewName(path?.at(-1) ?? text);
+  if (name === (path?.at(-1) ?? text)) return written;
+  return path ? qualifiedName(path.with(-1, name), at) : { text: name, at };
+}
+
 /**
  * Applies the session to a name of a translated query: the name of its database is dropped unless a capture has it, and a name
  * without a schema gets the first schema of the search path that has it. @throws SqlError
  */
-export function inSession(written: RelationName, sources: Sources, { name, settings }: Database): RelationName {
+export function inSession(written: RelationName, sources: Sources, database: Database): RelationName {
+  const ofView = asViewName(written);
+  const upper = ofView === written ? undefined : inSearchPath(ofView, sources, database);
+  return upper && findRelation(upper, sources) ? upper : inSearchPath(written, sources, database);
+}
+
+function inSearchPath(written: RelationName, sources: Sources, { name, settings }: Database): RelationName {
   const { text, path, at } = written;
   if (path === undefined) {
     const names = settings.searchPath.map((schema) => qualifiedName([swapCase(schema), text], at));
@@ -97,7 +112,14 @@ export function findSource(written: RelationName, sources: Sources, database: Da
   const name = inSession(written, sources, database);
   // Clients know a source that was declared in lower case by that name, also if another one has it in upper case.
   const lower = name.text.includes(".") ? undefined : sources.get(swapCase(name.text));
-  return lower ?? findRelation(name, sources);
+  const source = lower ?? findRelation(name, sources);
+  return source && !hasOtherCase(source, written, sources) ? source : undefined;
+}
+
+/** Whether the client has written `"REP"`, and the source is the view `rep`. */
+export function hasOtherCase(source: Source, written: RelationName, sources: Sources): boolean {
+  if (!source.view || asViewName(written) === written) return false;
+  return placeOf(source, sources).name !== swapCase(written.path?.at(-1) ?? written.text);
 }
 
 /** The source with the column names that a translated query uses. */

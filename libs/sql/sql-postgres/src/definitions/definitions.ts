@@ -1,6 +1,7 @@
 // The definitions of views in one session. Each is checked when it arrives, and those of a transaction run together at COMMIT.
 import {
   type Catalog,
+  findRelation,
   formatRelationName,
   NO_SPAN,
   prefixesOf,
@@ -10,8 +11,8 @@ import {
   type ViewQuery,
   mapRelations,
 } from "@moldau/sql";
-import { type Database, findSource, inSession } from "../catalog/database";
-import { swapCase } from "../dialect/names";
+import { asViewName, type Database, findSource, hasOtherCase, inSession } from "../catalog/database";
+import { storedViewName, swapCase } from "../dialect/names";
 import { PostgresError, statementErrorOf } from "../errors";
 import type { PostgresHost, Requester } from "../host";
 import type { Settings } from "../session/settings";
@@ -93,7 +94,8 @@ export class Definitions {
   }
 
   /** The name with its schema, if this transaction changes such a view. */
-  private changedName(name: RelationName): RelationName | undefined {
+  private changedName(written: RelationName): RelationName | undefined {
+    const name = asViewName(written);
     const { text, path, at } = name;
     const names = path ? [name] : this.settings.searchPath.map((schema) => qualifiedName([swapCase(schema), text], at));
     const changed = names.find((each) => this.steps.some((step) => step.name === each.text));
@@ -115,7 +117,7 @@ export class Definitions {
         if (definition.isTable) this.requireModel(definition);
         const name = { text: this.newNameOf(definition.name, sources), at: NO_SPAN };
         if (ifNotExists && changes.viewOf(name.text)) return changes;
-        const query = mapRelations(definition.query, qualified);
+        const query = mapRelations(definition.query, (each) => this.requireCase(each, qualified(each), sources));
         const view = { name, columns, query, orReplace, ifNotExists: false, properties: [], at: NO_SPAN };
         return changes.create({ kind: "createView", sourceKind: "TABLE", ...view });
       }
@@ -123,7 +125,7 @@ export class Definitions {
         const name = existing(definition.name);
         if (definition.ifExists && !changes.viewOf(name)) return changes;
         const schema = /^([^.]+)\./.exec(name)?.[1] ?? "PUBLIC";
-        return changes.rename(name, qualifiedName([schema, definition.to], NO_SPAN).text);
+        return changes.rename(name, qualifiedName([schema, storedViewName(definition.to)], NO_SPAN).text);
       }
       case "drop": {
         const names = definition.names.map(existing).filter((name) => !definition.ifExists || changes.viewOf(name));
@@ -149,6 +151,15 @@ export class Definitions {
     }
   }
 
+  /** The server ignores the case of a name. @throws PostgresError if it would therefore read another view */
+  private requireCase(written: RelationName, name: RelationName, sources: Sources): RelationName {
+    const source = findRelation(name, sources);
+    const isPending = asViewName(name) !== name && this.steps.some((step) => step.name === name.text.toUpperCase());
+    if (source ? !hasOtherCase(source, written, sources) : !isPending) return name;
+    const text = (written.path ?? [written.text]).map(swapCase).join(".");
+    throw new PostgresError("undefined_table", `The relation "${text}" does not exist. Write its name in lower case.`);
+  }
+
   /** A table would keep its rows, and a view does not. Only for a model of dbt is that what the user wants. */
   private requireModel({ query }: Extract<Definition, { kind: "create" }>): void {
     const isSnapshot = query.terms.some(
@@ -166,9 +177,12 @@ export class Definitions {
   private newNameOf(name: RelationName, sources: Sources): string {
     const { text, path = [swapCase(this.settings.searchPath[0] ?? "public"), text], at } = name;
     const database = path.at(-3);
-    if (database === undefined || swapCase(database) === this.database.name || prefixesOf(database, sources).size > 0)
-      return qualifiedName(path, at).text;
-    throw new PostgresError("feature_not_supported", `${formatRelationName(name)} is in another database.`);
+    if (database !== undefined && swapCase(database) !== this.database.name && prefixesOf(database, sources).size === 0)
+      throw new PostgresError("feature_not_supported", `${formatRelationName(name)} is in another database.`);
+    const full = qualifiedName(path, at);
+    // A view must not hide a table that this name finds.
+    const found = asViewName(full) === full ? undefined : findRelation(full, sources);
+    return (found && !found.view ? full : asViewName(full)).text;
   }
 
   /**

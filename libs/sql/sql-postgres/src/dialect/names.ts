@@ -14,6 +14,20 @@ export function publicName(name: string, isTaken: (name: string) => boolean): st
   return /[a-z]/.test(name) || isTaken(lower) ? name : lower;
 }
 
+/** The catalog's name of the view `rep` is REP, so that of the view `"REP"` needs a suffix. A topic can have it too. */
+const UPPER_CASE_SUFFIX = "-upper";
+
+/** The catalog's name for a view, given its name in a translated query. */
+export function storedViewName(name: string): string {
+  return /[a-z]/.test(name) && !/[A-Z]/.test(name) ? swapCase(name) + UPPER_CASE_SUFFIX : name;
+}
+
+/** The name by which clients know a view that was created with a name in upper case. Undefined for other names. */
+export function upperCaseViewName(stored: string): string | undefined {
+  const name = stored.slice(0, -UPPER_CASE_SUFFIX.length);
+  return storedViewName(swapCase(name)) === stored ? name : undefined;
+}
+
 /** The keywords that `quote_ident` quotes, as far as they are likely names. */
 const KEYWORDS: ReadonlySet<string> = new Set(
   `all and any array as asc at between bigint bit boolean both by case cast char character check collate column constraint
