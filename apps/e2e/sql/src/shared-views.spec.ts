@@ -111,6 +111,17 @@ it("rejects a view that lacks the rows of an inheriting table, also if that appe
   await returns(sql, "SELECT * FROM all_bills;", []);
 });
 
+it("rejects FROM ONLY on a partitioned table", async () => {
+  const { sql, database } = await open("parts", ["fees"]);
+  await sql.run("CREATE VIEW own_fees AS SELECT COUNT(*) AS n FROM ONLY fees;");
+  await database.commit({}, undefined, ["parts.fees"]);
+  await rejects(sql, "own_fees", /parts\.fees is partitioned.*Remove ONLY/);
+  const both = "SELECT id, n FROM fees UNION ALL SELECT id, n FROM ONLY fees";
+  await expect(sql.run(`CREATE VIEW twice AS ${both};`)).rejects.toThrow("Remove ONLY");
+  await sql.run("CREATE VIEW all_fees AS SELECT id, n FROM fees;");
+  await returns(sql, "SELECT * FROM all_fees;", []);
+});
+
 it("continues beside a view that is paused or cannot be written, also with its state on disk", async () => {
   const { sql, database } = await open("faults", ["items"], { viewMemoryBytes: 0 });
   await fixture.admin.createTopic({

@@ -8,6 +8,8 @@ export interface TableId {
   readonly ancestors?: readonly Ancestor[] | undefined;
   /** The qualified names of the tables that inherit from this one. Its queries include their rows, but its events do not. */
   readonly heirs?: readonly string[] | undefined;
+  /** The table has no rows of its own, and its events are those of its partitions. */
+  readonly isPartitioned?: boolean | undefined;
 }
 
 interface Ancestor extends TableId {

@@ -70,6 +70,8 @@ export interface Source {
   readonly readOnly: boolean;
   /** Set among the sources of a view that names the table only with FROM ONLY. */
   readonly isOnly?: true | undefined;
+  /** Set among the sources of a view that names the table at least once with FROM ONLY. */
+  readonly hasOnly?: true | undefined;
   /** The source was derived from a topic for one query, and is not in the catalog. */
   readonly isInferred?: boolean | undefined;
   /**

@@ -11,7 +11,7 @@ import {
   formatRelationName,
   isSystemColumn,
   type Name,
-  namesWithHeirs,
+  markOnly,
   NO_SPAN,
   type Query,
   type RelationName,
@@ -58,9 +58,8 @@ export async function resolveView(
       findRelation(name, session.catalog.sources) ?? (await undeclared(name, session)),
     );
   const query = withRelations(written, (name) => found.get(formatRelationName(name))!.name);
-  const withHeirs = namesWithHeirs(query);
   const sources = [...new Map([...found.values()].map((source) => [source.name, source])).values()];
-  return { query, sources: sources.map((each) => (withHeirs.has(each.name) ? each : { ...each, isOnly: true })) };
+  return { query, sources: markOnly(query, sources) };
 }
 
 /** A name with a schema means a table, so it never reads the change events of one as a stream. */

@@ -164,7 +164,7 @@ export class TransientQueries {
     const topics = sources.map(({ topic }) => topic);
     await untilReadable(sources, host, control.signal);
     const omission = host.omissionOf(query.named);
-    if (omission !== undefined) throw new SqlError(`The result would lack rows, because ${omission}`);
+    if (omission !== undefined) throw new SqlError(`The result would be wrong, because ${omission}`);
     const stale = sources.flatMap((source) => host.checkFreshness({ ...source, isOnly: true }, true));
     const id = `QUERY_${this.instance}_${this.queryCount++}`;
     const info = {

@@ -10,6 +10,8 @@ export interface CommitMark {
   readonly stale: Readonly<Record<string, string>>;
   /** By topic, the tables that inherit from its table, whose rows it lacks. Each is given by its topic, or by its name if it has none. */
   readonly heirs?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The topics of partitioned tables, which have the rows of their partitions. */
+  readonly partitioned?: readonly string[] | undefined;
 }
 
 /** A running capture writes a mark at least this often, also while the database is idle. */
@@ -32,13 +34,15 @@ export function commitsTopicsFor(topic: string): string[] {
 /** Returns undefined if the text is not a mark. */
 export function parseCommitMark(json: string): CommitMark | undefined {
   try {
-    const { capture, offsets, stale, heirs } = JSON.parse(json) as CommitMark;
+    const { capture, offsets, stale, heirs, partitioned } = JSON.parse(json) as CommitMark;
     const isValid =
       typeof capture === "string" &&
       Object.values(offsets).every((ends) => ends.every(Number.isSafeInteger)) &&
       Object.values(stale).every((cause) => typeof cause === "string") &&
-      Object.values(heirs ?? {}).every((names) => names.every((name) => typeof name === "string"));
-    return isValid ? { capture, offsets, stale, heirs } : undefined;
+      [...Object.values(heirs ?? {}), partitioned ?? []].every((names) =>
+        names.every((name) => typeof name === "string"),
+      );
+    return isValid ? { capture, offsets, stale, heirs, partitioned } : undefined;
   } catch {
     return undefined;
   }

@@ -58,8 +58,8 @@ export class Database {
     this.offsets[topic]![0]! += records.length;
   }
 
-  async commit(stale = {}, heirs?: Record<string, string[]>): Promise<void> {
-    const value = JSON.stringify({ capture: this.prefix, offsets: this.offsets, stale, heirs });
+  async commit(stale = {}, heirs?: Record<string, string[]>, partitioned?: string[]): Promise<void> {
+    const value = JSON.stringify({ capture: this.prefix, offsets: this.offsets, stale, heirs, partitioned });
     await this.fixture.producer.send({ topic: `${this.prefix}-commits`, key: "mark", value });
   }
 }

@@ -154,6 +154,7 @@ export class CaptureTask implements TableTopics {
     this.marks ??= new MarkWriter(this.task, this.cuts, {
       stale: () => this.tables!.stale(),
       heirs: () => this.tables!.heirs?.() ?? new Map(),
+      partitioned: () => this.tables!.partitioned?.() ?? [],
       topics: () => this.topics,
     });
   }

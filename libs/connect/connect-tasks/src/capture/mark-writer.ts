@@ -25,7 +25,7 @@ export class MarkWriter {
   constructor(
     private readonly task: Task,
     private readonly cuts: CommitCuts,
-    private readonly tables: Pick<CapturedTables, "stale" | "heirs" | "topics">,
+    private readonly tables: Pick<CapturedTables, "stale" | "heirs" | "partitioned" | "topics">,
   ) {
     const { scope, clients } = task.connector;
     this.producer = scope.own(createProducer({ ...clients.producer, lingerMs: 0, onEvent: task.onClientEvent }));
@@ -56,6 +56,7 @@ export class MarkWriter {
     const heirs = [...(this.tables.heirs?.() ?? [])].flatMap(([name, tables]) =>
       topics.has(name) ? [[topics.get(name)!, tables.map((table) => topics.get(table) ?? table)] as const] : [],
     );
+    const partitioned = (this.tables.partitioned?.() ?? []).flatMap((name) => topics.get(name) ?? []);
     const mark: CommitMark = {
       capture: this.task.connector.name,
       offsets: Object.fromEntries(
@@ -65,6 +66,7 @@ export class MarkWriter {
         [...stale].flatMap(([name, cause]) => (topics.has(name) ? [[topics.get(name)!, cause]] : [])),
       ),
       heirs: heirs.length > 0 ? Object.fromEntries(heirs) : undefined,
+      partitioned: partitioned.length > 0 ? partitioned : undefined,
     };
     return JSON.stringify(mark);
   }

@@ -10,6 +10,8 @@ export interface CapturedTables {
   stale(): ReadonlyMap<string, string> | undefined;
   /** The tables that inherit directly from a table. The database includes their rows in its queries, but its topic lacks them. */
   heirs?(): ReadonlyMap<string, readonly string[]>;
+  /** The tables whose topics have the rows of their partitions. */
+  partitioned?(): readonly string[];
   /** Reports that the table's topic may lack records. `cause` is a sentence without its period. */
   suspect(table: string, cause: string): void;
   /** A row of the table could not be written, and was skipped. `message` may quote it. */

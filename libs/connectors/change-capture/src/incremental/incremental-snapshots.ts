@@ -122,6 +122,7 @@ export class IncrementalSnapshots<P> {
       stale: () => (this.replay ? undefined : states.repairs.staleTables()),
       suspect: (name, cause) => states.suspect(name, { cause, reach: "removed" }),
       heirs: () => states.heirs,
+      partitioned: () => states.partitioned,
       noteBadRow: (name, message) => states.repairs.noteBadRow(name, message),
     });
   }

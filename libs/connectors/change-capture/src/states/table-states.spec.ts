@@ -42,3 +42,9 @@ it.each([
   expect(statuses().map(({ state }) => state)).toEqual(expected);
   expect([...states.repairs.staleTables()!.keys()]).toEqual(stale);
 });
+
+it("knows which tables are partitioned", () => {
+  const states = new TableStates({ config: {} } as unknown as StatesContext);
+  states.list([TABLE, { ...TABLE, name: "payments", isPartitioned: true }]);
+  expect(states.partitioned).toEqual(["public.payments"]);
+});

@@ -30,6 +30,8 @@ const NEW_COLUMN_GRACE_MS = 30_000;
 export class TableStates {
   /** The tables that inherit from each listed table that has any. */
   heirs: ReadonlyMap<string, readonly string[]> = new Map();
+  /** The listed tables whose events are those of their partitions. */
+  partitioned: readonly string[] = [];
   readonly repairs: Repairs;
   private tables = new Map<string, TableId>();
   private readonly parents = new Map<string, Pick<TableStatus, "parents">>();
@@ -94,6 +96,7 @@ export class TableStates {
       tables.map(({ namespace, name }) => [qualifiedName({ namespace, name }), { namespace, name }]),
     );
     this.heirs = new Map(tables.flatMap((table) => (table.heirs?.length ? [[qualifiedName(table), table.heirs]] : [])));
+    this.partitioned = tables.filter(({ isPartitioned }) => isPartitioned).map(qualifiedName);
     this.parents.clear();
     for (const table of tables) {
       const parents = table.ancestors?.filter(({ isSplit }) => isSplit).map(qualifiedName);

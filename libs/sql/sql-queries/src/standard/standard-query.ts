@@ -4,7 +4,7 @@ import type { Row, Value } from "@moldau/rows";
 import {
   type Column,
   type Expression,
-  namesWithHeirs,
+  markOnly,
   outputOf,
   planRelations,
   type QueryContext,
@@ -34,7 +34,7 @@ export class StandardQuery {
   readonly limit: number;
   /** The views, tables and streams that the query reads. */
   readonly sources: readonly Source[];
-  /** The same, with `isOnly` where the query has FROM ONLY. */
+  /** The same, with `isOnly` and `hasOnly` where the query has FROM ONLY. */
   readonly named: readonly Source[];
   private readonly root: ViewNode;
   private readonly offset: number;
@@ -53,8 +53,7 @@ export class StandardQuery {
     [this.root, this.limit, this.offset] = [node, limit, offset];
     this.columns = columns.map(({ name, spelling, column }) => ({ name, spelling, type: column.type }));
     this.sources = [...new Set(inputs.flatMap((input) => ("stored" in input ? input.stored : [])))];
-    const withHeirs = namesWithHeirs(query);
-    this.named = this.sources.map((each) => (withHeirs.has(each.name) ? each : { ...each, isOnly: true }));
+    this.named = markOnly(query, this.sources);
     const ids = outputOf(node).map(({ id }) => id);
     this.positions = columns.map(({ column }) => ids.indexOf(column.id));
     this.operator =

@@ -48,8 +48,14 @@ export class CaptureWatch {
     return this.marks.markOf(topic)?.stale !== undefined;
   }
 
-  /** Why a query that reads only these sources lacks rows of inheriting tables, as sentences that begin in lower case. */
-  omissionOf(sources: readonly Pick<Source, "topic" | "isOnly">[]): string | undefined {
+  /**
+   * Why a query that reads only these sources has other rows of inheriting tables or of partitions than in the database, as
+   * sentences that begin in lower case.
+   */
+  omissionOf(sources: readonly Pick<Source, "topic" | "isOnly" | "hasOnly">[]): string | undefined {
+    const partitioned = sources.find(({ topic, hasOnly }) => hasOnly && this.marks.markOf(topic)?.isPartitioned);
+    if (partitioned)
+      return `the table of ${partitioned.topic} is partitioned, so it has no rows with FROM ONLY in the database. Remove ONLY to read its partitions.`;
     for (const { topic } of sources.filter(({ isOnly }) => !isOnly)) {
       const unread =
         this.marks.markOf(topic)?.heirs?.filter((heir) => sources.every((each) => each.topic !== heir)) ?? [];

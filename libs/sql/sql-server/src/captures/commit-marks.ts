@@ -14,6 +14,7 @@ export interface TopicMark {
   readonly ageMs: number;
   /** The topics of the tables that inherit from this one. */
   readonly heirs: readonly string[] | undefined;
+  readonly isPartitioned: boolean;
   readonly stale: { readonly cause: string; readonly forMs: number } | undefined;
 }
 
@@ -60,6 +61,7 @@ export class CommitMarks {
         ends: mark.offsets[topic]!,
         ageMs: nowMs - markedMs,
         heirs: mark.heirs?.[topic],
+        isPartitioned: mark.partitioned?.includes(topic) ?? false,
         stale,
       };
     }

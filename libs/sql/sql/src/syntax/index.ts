@@ -18,12 +18,4 @@ export { createsConnector } from "./parse-connector";
 export { VIEW_RELATIONS_MAX } from "./parse-from";
 export { callOf, stringOf } from "./standard-operators";
 export { standardForm } from "./standard-forms";
-export {
-  aliasOf,
-  mapRelations,
-  indexOfCommon,
-  namesWithHeirs,
-  qualifiedName,
-  relationsOf,
-  withRelations,
-} from "./relations";
+export { aliasOf, mapRelations, indexOfCommon, markOnly, qualifiedName, relationsOf, withRelations } from "./relations";

@@ -86,14 +86,18 @@ export function relationsOf(query: ViewQuery): RelationName[] {
   return [...found.values()];
 }
 
-/** The names that a query has without ONLY somewhere, and which therefore include inheriting tables. */
-export function namesWithHeirs(query: ViewQuery): Set<string> {
-  const found = new Set<string>();
+/** Marks the sources that a query names with FROM ONLY: `hasOnly` if it does so anywhere, and `isOnly` if it does everywhere. */
+export function markOnly<T extends { readonly name: string }>(query: ViewQuery, sources: readonly T[]): T[] {
+  const [only, withHeirs] = [new Set<string>(), new Set<string>()];
   mapRelations(query, (name, { isOnly }) => {
-    if (!isOnly) found.add(name.text);
+    (isOnly ? only : withHeirs).add(name.text);
     return name;
   });
-  return found;
+  return sources.map((source) => ({
+    ...source,
+    ...(only.has(source.name) && { hasOnly: true }),
+    ...(!withHeirs.has(source.name) && { isOnly: true }),
+  }));
 }
 
 /**
