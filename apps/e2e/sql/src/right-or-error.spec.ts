@@ -50,6 +50,17 @@ it.each(["TABLE", "SOURCE TABLE"])("reads a %s only as far as its present rows a
   expect(await sql.rows(`SELECT SUM(n) FROM ${name};`)).toEqual([[6]]);
 });
 
+it("keeps a wrong view outside the graph unreadable after RESUME, unless its rows are accepted", async () => {
+  await sql.run(`${declare("STREAM", "parts", "n INT")} CREATE VIEW shares AS SELECT SUM(6 / n) AS n FROM parts;`);
+  for (const n of [2, 0]) await send("parts", null, { n });
+  await fails("SELECT * FROM shares;", "create the view again");
+  const { id } = await sql.writerOf("SHARES");
+  await expect(sql.run(`RESUME ${id};`)).rejects.toThrow("RESUME does not repair SHARES");
+  await fails("SELECT * FROM shares;", "create the view again");
+  await sql.run(`SET 'moldau.fail.on.expression.error' = 'false'; RESUME ${id};`);
+  await returns("SELECT * FROM shares;", [[3]]);
+});
+
 it("gives microseconds to a TIMESTAMP that was declared on an empty topic, and to its view", async () => {
   await sql.run(`${declare("STREAM", "beats", "t TIMESTAMP")} CREATE VIEW last_beat AS SELECT MAX(t) AS t FROM beats;`);
   await send("beats", null, { t: "2026-01-01T00:00:00.123456Z" });

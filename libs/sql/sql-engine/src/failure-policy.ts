@@ -19,7 +19,7 @@ export interface FailurePolicy {
   failsAt(failure: Pick<RecordFailure, "stage" | "error">): boolean;
 }
 
-const FAILS_ON_INVALID = "ksql.fail.on.deserialization.error";
+export const FAILS_ON_INVALID = "ksql.fail.on.deserialization.error";
 const FAILS_ON_TIMESTAMP = "ksql.timestamp.throw.on.invalid";
 
 /** A record does not fit the columns of its source, and the query must not skip it. */

@@ -1,5 +1,12 @@
 export { startsAtBeginning } from "./create-query";
-export { type FailurePolicy, failurePolicyIn, failurePolicyOf, InvalidRecord, skippingOf } from "./failure-policy";
+export {
+  FAILS_ON_INVALID,
+  type FailurePolicy,
+  failurePolicyIn,
+  failurePolicyOf,
+  InvalidRecord,
+  skippingOf,
+} from "./failure-policy";
 export { canWiden, widenedSource } from "./exact-source";
 export { inferSource, resolveSources } from "./infer-source";
 export { recordOfValues, type RowWriter, rowWriter } from "./insert-values";

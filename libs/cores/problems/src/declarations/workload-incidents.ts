@@ -38,7 +38,7 @@ export const WORKLOAD_INCIDENTS = {
       `Its result lacks data (${message}). The processing log lists the records.`,
     repair: (query: Query) => `When they are corrected, run ${resume(query)}.`,
     cause: "The query has skipped records that it cannot read or write. The processing log lists them.",
-    remedy: "Correct the records, and run `RESUME` for the query.",
+    remedy: "Correct the records, and run `RESUME` for the query. For a view, follow its error.",
   },
   inexact_value: {
     ...QUERY,
@@ -46,7 +46,8 @@ export const WORKLOAD_INCIDENTS = {
     repair: (query: Query) =>
       `Create ${query.sink} again with a larger type or, when all values fit, run ${resume(query)}.`,
     cause: "A value has overflowed, was cut or could not be computed. The processing log names it.",
-    remedy: "Create the result again with a larger type or, when all values fit, run `RESUME` for the query.",
+    remedy:
+      "Create the result again with a larger type or, when all values fit, run `RESUME` for the query. For a view, follow its error.",
   },
   null_group: {
     ...QUERY,

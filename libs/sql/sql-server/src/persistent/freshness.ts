@@ -11,12 +11,12 @@ import type { ServiceState, StoredQuery } from "../commands/service-state";
 import type { HostedQuery } from "./hosted-query";
 import type { QueryRunner } from "./query-runner";
 import type { SharedIncidents } from "./shared-incidents";
-import { FAULT_KINDS, REMEDIES } from "./view-faults";
+import { FAULT_KINDS, REMEDIES, remedyOutsideGraph } from "./view-faults";
 
 const WARNINGS_MAX = 3;
 const LAG_MS_MAX = 10_000;
 
-type Named = Pick<Source, "name" | "topic" | "isOnly">;
+type Named = Pick<Source, "name" | "topic" | "isOnly" | "hasOnly">;
 
 interface Problem {
   /** A sentence that begins in lower case. */
@@ -176,7 +176,8 @@ function kindOfDelay({ isPaused }: StoredQuery, hosted: HostedQuery | undefined)
 }
 
 /** Why the result of the query is wrong, with the remedy, as a text that follows the query's name. */
-function faultOfQuery({ id, sink }: StoredQuery, hosted: HostedQuery): string | undefined {
+function faultOfQuery(query: StoredQuery, hosted: HostedQuery): string | undefined {
+  const { id, sink } = query;
   const has = (kind: IncidentKind) => hosted.messageOf(kind) !== undefined;
   const kind = sink.view?.isShared ? FAULT_KINDS.find(has) : undefined;
   if (kind) return `has a wrong result. ${hosted.messageOf(kind)} ${REMEDIES[kind]}`;
@@ -186,10 +187,11 @@ function faultOfQuery({ id, sink }: StoredQuery, hosted: HostedQuery): string | 
   if (has("lost_input") || has("misplaced_key"))
     return `may disagree with its topics. Run EXPLAIN ${quoteName(id)}; to see why.`;
   const resume = `run RESUME ${quoteName(id)}; to accept the result.`;
+  const remedyOf = (each: IncidentKind, when: string) => remedyOutsideGraph(query, each) ?? `${when}, ${resume}`;
   if (has("invalid_row"))
-    return `has met invalid records, which the processing log lists. When they are corrected, ${resume}`;
+    return `has met invalid records, which the processing log lists. ${remedyOf("invalid_row", "When they are corrected")}`;
   if (has("inexact_value"))
-    return `has had a value that overflowed, was cut or could not be computed; the processing log names it. When all values fit, ${resume}`;
+    return `has had a value that overflowed, was cut or could not be computed; the processing log names it. ${remedyOf("inexact_value", "When all values fit")}`;
   if (has("late_row")) return `has dropped records that came after its GRACE PERIOD. If they do not matter, ${resume}`;
   if (has("null_group"))
     return "has a group whose key is NULL, which its topic cannot hold. Only pull queries on its table return that group.";

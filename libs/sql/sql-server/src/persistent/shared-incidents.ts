@@ -14,7 +14,7 @@ import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import type { Incidents } from "./incidents";
 import { replacedIncidents } from "./replaced-incidents";
-import { followsRows, REMEDIES } from "./view-faults";
+import { followsRows, REMEDIES, remedyOutsideGraph } from "./view-faults";
 
 export class SharedIncidents {
   affectedTopics: ReadonlySet<string> = new Set();
@@ -82,5 +82,6 @@ function incidentOf(query: StoredQuery, { kind, message, timestampMs }: Incident
     message: `${facts.sink} cannot be read. ${message}`,
     repair: REMEDIES[kind],
   };
-  return { ...incident(kind, facts), ...own, atMs: timestampMs };
+  const repair = remedyOutsideGraph(query, kind);
+  return { ...incident(kind, facts), ...(repair !== undefined && { repair }), ...own, atMs: timestampMs };
 }

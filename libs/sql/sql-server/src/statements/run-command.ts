@@ -22,6 +22,7 @@ import { newApplicationId } from "../persistent/clean-up";
 import { requireExactlyOnce } from "../persistent/hosted-query";
 import { topicIdsOf } from "../persistent/recreated-topics";
 import { commitStartOffsets } from "../persistent/start-offsets";
+import { checkDismissal } from "../persistent/view-faults";
 import { type Access, type Grant, grantsOf } from "../security/acl-grants";
 import { sessionOf, type SqlNode } from "../sql-node";
 import type { Entity, StatementContext } from "./statement-context";
@@ -39,6 +40,7 @@ export async function runCommand(statement: Statement, context: StatementContext
   const { command, message, queryId, sequence } = await store.change(async (append) => {
     const session = { ...sessionOf(node, caller, context.properties), warn: context.warn };
     const command = await prepareChecked(statement, session, context);
+    if (command.kind === "controlQuery" && command.action === "RESUME") checkResume(command.queryId, node, session);
     const { message, started } = applyCommand(session.catalog, command);
     const result = { command, message, queryId: started?.id ?? null };
     if (command.kind === "none") return { ...result, sequence: undefined };
@@ -61,6 +63,12 @@ export async function runCommand(statement: Statement, context: StatementContext
     commandStatus: { status: "SUCCESS", message, queryId },
     commandSequenceNumber: sequence ?? store.state.sequence,
   };
+}
+
+/** RESUME ALL has no id, and ends no incident. @throws SqlError */
+function checkResume(queryId: string | undefined, { store, runner }: SqlNode, { properties = {} }: Session): void {
+  const query = queryId === undefined ? undefined : store.state.queries.get(queryId);
+  if (query) checkDismissal(query, (kind) => runner.queries.get(query.id)?.messageOf(kind) !== undefined, properties);
 }
 
 /** Authorizes and checks a statement, creates its topics and schemas, and returns its command. */
@@ -167,11 +175,11 @@ async function authorizeChange(
   }
 }
 
-/** @throws SqlError if a view of these sources would lack rows that the same query has in the database */
+/** @throws SqlError if a view of these sources would have other rows than the same query in the database */
 async function requireAllRows(sources: readonly Source[], { captures }: SqlNode): Promise<void> {
   await captures.marks.search(sources.map(({ topic }) => topic));
   const omission = captures.omissionOf(sources);
-  if (omission !== undefined) throw new SqlError(`The view would lack rows, because ${omission}`);
+  if (omission !== undefined) throw new SqlError(`The view would be wrong, because ${omission}`);
 }
 
 function checkCapacity(catalog: Catalog, statement: Statement, { settings }: SqlNode): void {
