@@ -161,7 +161,7 @@ export const postgresConfig = {
     default: true,
     importance: "low",
     documentation:
-      "With `false`, schemas do not name ranges and other types that look like text, as in Debezium. Outside a capture, a `numeric` then also loses its trailing zeros, and events lack the generated columns that the server does not send.",
+      "With `false`, schemas do not name `money`, ranges and other types that look like text, and arrays lose their bounds, as in Debezium. Outside a capture, a `numeric` then also loses its trailing zeros, and events lack the generated columns that the server does not send.",
   },
   "unavailable.value.placeholder": {
     type: "string",

@@ -194,10 +194,10 @@ export class CapturedTable {
 
   private createEvents(): TableEvents {
     const { namespace, name, ancestors, key, current } = this.table;
-    const { config } = this.scope;
+    const { config, moneyScale } = this.scope;
     const columns = this.columns.map(({ name, schema, typeName, placeholder, type }) => {
       const { length, scale, asKey } = type;
-      const baseType = config["exact.types"] ? disguisedTypeOf(type) : undefined;
+      const baseType = config["exact.types"] ? disguisedTypeOf(type, moneyScale) : undefined;
       const key = asKey && { ...asKey, schema: { ...asKey.schema, optional: schema.optional } };
       const isComputed = current.unsent.some((each) => each.name === name);
       return { name, schema, typeName, placeholder, length, scale, isComputed, baseType, asKey: key };

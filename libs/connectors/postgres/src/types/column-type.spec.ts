@@ -2,7 +2,7 @@ import { Decimal, type Properties, type Value } from "@moldau/connect";
 import { Placeholder } from "@moldau/connectors-kit";
 import * as fc from "fast-check";
 import { testConfig, testTypes } from "../testing/test-scope";
-import { columnType } from "./column-type";
+import { columnType, disguisedTypeOf } from "./column-type";
 import { defaultValue } from "./substitutes";
 
 const DEBEZIUM_MODES = {
@@ -75,6 +75,16 @@ describe("columnType", () => {
       "23:00:00-02:00",
       "24:00:00Z",
     ]);
+  });
+
+  it("rejects an array with other bounds, unless the types need not be exact", () => {
+    const { convert } = typeOf("int4[]", { "exact.types": "true" });
+    expect(convert("{7,8}")).toEqual([7, 8]);
+    expect(() => convert("[0:1]={7,8}")).toThrow("first index is not 1");
+  });
+
+  it("names money with the places of the database's currency", () => {
+    expect(["money", "money[]"].map((name) => disguisedTypeOf(typeOf(name), 0))).toEqual(["money(0)", "money(0)"]);
   });
 
   it("does not round money", () => {

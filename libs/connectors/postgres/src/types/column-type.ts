@@ -57,7 +57,8 @@ const DISGUISED_TYPES: ReadonlySet<string> = new Set([
 const DISGUISED_ELEMENTS = new Set(["citext", "inet", "cidr"]);
 
 /** The name of the type, or of an array's elements, if the schema would disguise it. */
-export function disguisedTypeOf({ kind, elementKind, length }: ColumnType): string | undefined {
+export function disguisedTypeOf({ kind, elementKind, length }: ColumnType, moneyScale: number): string | undefined {
+  if ((elementKind ?? kind) === "money") return `money(${moneyScale})`;
   if (elementKind === "bpchar") return `bpchar(${length})`;
   if (elementKind !== undefined && DISGUISED_ELEMENTS.has(elementKind)) return elementKind;
   return DISGUISED_TYPES.has(elementKind ?? kind) ? (elementKind ?? kind) : undefined;
@@ -109,7 +110,14 @@ export function columnType(context: TypeContext, oid: number, modifier: number):
     elementKind: element.kind,
     asKey: undefined,
     schema: Schemas.array({ ...element.schema, optional: element.kind !== "enum" }),
-    convert: (value) => parseArray(value, type.delimiter).map((each) => (each === null ? null : element.convert(each))),
+    convert(value) {
+      // Without its bounds, each element would have another subscript.
+      if (value.startsWith("[") && context.config["exact.types"])
+        throw new DataError(
+          "An array whose first index is not 1 cannot be represented. Renumber it with SET column = column[:], or set exact.types to false to drop its bounds.",
+        );
+      return parseArray(value, type.delimiter).map((each) => (each === null ? null : element.convert(each)));
+    },
   };
 }
 
