@@ -67,6 +67,13 @@ export function textMeaningOf(type: DataType): DatabaseMeaning | undefined {
   return textMeanings.get(type);
 }
 
+const moneyScales = new WeakMap<DataType, number>();
+
+/** Returns the places of the currency, if the schema names the type as PostgreSQL's `money`. */
+export function moneyScaleOf(type: DataType): number | undefined {
+  return moneyScales.get(type);
+}
+
 const TEXT_MEANINGS = new Map<unknown, DatabaseMeaning>([
   ["CITEXT", "citext"],
   ["INET", "unordered"],
@@ -119,9 +126,10 @@ export function withLogicalType(
   const fields = type.kind === "STRUCT" ? type.fields : undefined;
   const members: unknown = parameters instanceof Map ? Object.fromEntries(parameters) : parameters;
   const { allowed, "moldau.base.type": baseType } = (members ?? {}) as Record<string, unknown>;
+  const moneyScale = typeof baseType === "string" ? /^money\((\d\d?)\)$/.exec(baseType)?.[1] : undefined;
   // A capture names the types that its schemas would disguise, also those of domains.
-  if (typeof baseType === "string" && (type.kind === "STRING" || type.kind === "BYTES"))
-    return withBaseType(type, baseType);
+  const isDisguised = moneyScale === undefined && (type.kind === "STRING" || type.kind === "BYTES");
+  if (typeof baseType === "string" && isDisguised) return withBaseType(type, baseType);
   if (typeof name !== "string") return withSourceType(type, (members ?? {}) as Record<string, unknown>);
   if (type.kind === "STRING" && OPAQUE_NAME.test(name)) return withTextMeaning(type, "opaque");
   if (type.kind === "STRING" && name === "moldau.data.BitString") return withTextMeaning(type, "unordered");
@@ -135,6 +143,7 @@ export function withLogicalType(
     if (logical === undefined) return type;
     const copy = withMeaning({ ...type }, meaningOf(type));
     logicalTypes.set(copy, logical);
+    if (moneyScale !== undefined) moneyScales.set(copy, Number(moneyScale));
     return copy;
   } catch {
     // Invalid parameters leave the plain type, which is all that most readers use.

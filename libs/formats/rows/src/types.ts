@@ -63,6 +63,8 @@ export type DataType =
       readonly scale: number;
       /** In PostgreSQL, each value has its own number of places, which this type does not keep. */
       readonly hasVariableScale?: boolean;
+      /** Set for PostgreSQL's `money`: the places of its currency. */
+      readonly moneyScale?: number;
     }
   | { readonly kind: "ARRAY"; readonly element: DataType }
   | { readonly kind: "MAP"; readonly key: DataType; readonly value: DataType }

@@ -28,11 +28,12 @@ import {
 import { DEFAULT_PRECISION, mapFields } from "../binding";
 import { fromBase64, textOf } from "../bytes";
 import { type Conversion, conversion } from "../conversion";
-import { charLengthOf, labelsOf, logicalTypeIn, meaningOf, textMeaningOf } from "../meanings";
+import { charLengthOf, labelsOf, logicalTypeIn, meaningOf, moneyScaleOf, textMeaningOf } from "../meanings";
 import { checkedInteger, lostMicros } from "../scalars";
 import { commonMicrosOf } from "./common-times";
 import type { ConnectRow } from "./connect-decoder";
 import { connectJsonReader, elementsOf, membersOf } from "./connect-json";
+import { intervalPartsOf, postgresIntervalText } from "./interval-text";
 
 /** The type for PostgreSQL's `numeric` without a scale, whose quotients have up to 20 places. */
 const VARIABLE_DECIMAL = { ...Types.decimal(60, 20), hasVariableScale: true };
@@ -77,7 +78,9 @@ export function sqlTypeOf(type: DataType): DataType {
       if (scale === undefined) return VARIABLE_DECIMAL;
       // A database's scale can be negative or exceed the precision. SQL's DECIMAL allows neither, so the precision is widened.
       const digits = Math.min(Math.max(precision - Math.min(scale, 0), scale), DECIMAL_DIGITS_MAX);
-      return Types.decimal(digits, Math.min(Math.max(scale, 0), digits));
+      const decimal = Types.decimal(digits, Math.min(Math.max(scale, 0), digits));
+      const moneyScale = moneyScaleOf(type);
+      return moneyScale === undefined ? decimal : { ...decimal, moneyScale };
     }
     case "date":
       return Types.DATE;
@@ -146,6 +149,8 @@ function specialConversion(from: DataType, to: DataType, times: TimeOptions): Co
 
 /** Returns undefined if the value keeps its plain meaning, as microseconds do in a BIGINT. */
 function logicalConversion(logical: LogicalType, to: DataType, times: TimeOptions): Conversion | undefined {
+  if (logical.kind === "interval" && to.kind === "STRING" && to.meaning === "opaque")
+    return (value) => postgresIntervalText(logical.read(value));
   if (to.kind === "STRING") return (value) => logicalText(logical, logicalInput(value));
   if (logical.kind === "interval" && to.kind === "BIGINT") return (value) => intervalMicros(logical.read(value));
   if (logical.kind === "decimal" && (to.kind === "DECIMAL" || to.kind === "DOUBLE")) {
@@ -181,7 +186,7 @@ function wholeOf(number: Decimal): number | bigint {
 
 /** As in Debezium's numeric mode, a month has 365.25 / 12 days. */
 function intervalMicros(text: string): Value {
-  const parts = /^P(-?\d+)Y(-?\d+)M(-?\d+)DT(-?\d+)H(-?\d+)M(-?\d+(?:\.\d+)?)S$/.exec(text)?.slice(1);
+  const parts = intervalPartsOf(text);
   if (!parts) throw new ValueError(`${excerpt(text)} is not a finite interval`);
   const seconds = INTERVAL_PART_SECONDS.reduce((sum, length, index) => sum + length * BigInt(parts[index]!), 0n);
   return checkedInt64(seconds * 1_000_000n + Decimal.of(Number(parts[5])).withScale(6, "half-up").unscaled);

@@ -14,9 +14,17 @@ import {
   SqlError,
 } from "../syntax";
 import { asDecimal, commonType, type DecimalType, isNumeric, QUOTIENT_PLACES, typeName } from "../values/common-type";
-import { hasVariableScale, paddingOf, toReal, withVariableScale } from "../values/database-types";
+import {
+  hasVariableScale,
+  moneyScaleOf,
+  paddingOf,
+  toReal,
+  withMoneyScale,
+  withVariableScale,
+} from "../values/database-types";
 import { type IntegerKind, integerOperations, overflowHandler } from "../values/integers";
 import { checkLength } from "../values/limits";
+import { compileMoneyScaling } from "./money";
 import { atCompileTime, coerce, constant, type Context, mismatch, type Operand } from "./operand";
 import type { Evaluate } from "./scope";
 import { compileDayArithmetic, compileIntervalArithmetic } from "./times";
@@ -83,6 +91,10 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
   const [left, right] = [context.compile(node.left, context), context.compile(node.right, context)];
   if (left.type?.kind === "DATE" || left.type?.kind.startsWith("TIMESTAMP"))
     return compileDayArithmetic(node, left, right);
+  const { isStrict, hasLenientTypes } = context.scope.environment;
+  const hasMoney = isStrict && !hasLenientTypes;
+  const scaled = hasMoney && compileMoneyScaling(node, left, right);
+  if (scaled) return scaled;
   const [a, b] = [left.type ?? right.type, right.type ?? left.type];
   const apply = (type: DataType, operation: Operation, leftType = type, rightType = type): Operand => ({
     type,
@@ -103,7 +115,6 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
     if (canWrap && !environment.isStandard) environment.warn?.(DEPARTURES.integerArithmetic);
     return apply(common, operationsOf(node, common.kind, context)[operator]);
   }
-  const { isStrict } = context.scope.environment;
   if (common.kind !== "DECIMAL") {
     const compute = isStrict && operator === "/" ? divideDoubles : DOUBLE[operator];
     return apply(common, isReal(common) ? (x: number, y: number) => toReal(compute(x, y) as number) : compute);
@@ -112,9 +123,10 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
   if (type.precision > DECIMAL_PRECISION_MAX) {
     throw new SqlError(`The result would have more than ${DECIMAL_PRECISION_MAX} digits. CAST an operand.`, at);
   }
+  const isSumOfMoney = hasMoney && "+-".includes(operator);
   const isVariable = isStrict === true && (operator === "/" || [a, b].some(hasVariableScale));
   return apply(
-    withVariableScale(type, isVariable),
+    withMoneyScale(withVariableScale(type, isVariable), isSumOfMoney ? moneyScaleOf(common) : undefined),
     decimalOperations(type.scale)[operator],
     asDecimal(a),
     asDecimal(b),

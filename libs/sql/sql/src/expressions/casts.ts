@@ -25,6 +25,7 @@ import {
 } from "../syntax";
 import { asDecimal, isNumeric, isTemporal, numericRank, typeName, withZoneOf } from "../values/common-type";
 import { type Converter, converterOf, unchanged } from "../values/convert";
+import { withMoneyScale } from "../values/database-types";
 import { nearestInteger, standardConverterOf } from "../values/standard-casts";
 import { atCompileTime, constant, type Context, metered, type Operand } from "./operand";
 import { asTimeText, isTimeColumn } from "./times";
@@ -99,7 +100,7 @@ function targetOf(written: TypeNode, { type: from, constant: known }: Operand, {
     );
   if (!scope.environment.isStrict || from === null) return type;
   if (written.kind === "CUSTOM" && written.name === "NUMERIC" && !scope.customTypes?.has(written.name))
-    return isNumeric(from) && from.kind !== "DOUBLE" ? asDecimal(from) : type;
+    return isNumeric(from) && from.kind !== "DOUBLE" ? withMoneyScale(asDecimal(from), undefined) : type;
   const needsMicros = typeof known === "string" ? textHasMicros : from.kind === "STRING" || hasMicros(from);
   const target = needsMicros ? withZoneOf(type, withMicros(type)) : type;
   return written.kind.startsWith("TIMESTAMP") ? ({ ...target, isLocal: true } as DataType) : target;

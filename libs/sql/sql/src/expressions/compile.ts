@@ -27,7 +27,13 @@ import {
   type TypeNode,
 } from "../syntax";
 import { asDecimal, isNumeric, isTemporal, numericRank, typeName } from "../values/common-type";
-import { checkPadding, hasVariableScale, withVariableScale } from "../values/database-types";
+import {
+  checkPadding,
+  hasVariableScale,
+  moneyScaleOf,
+  withMoneyScale,
+  withVariableScale,
+} from "../values/database-types";
 import {
   hasLooseEquality,
   isInterval,
@@ -207,11 +213,10 @@ function bindPlainAggregate(written: Call, scope: Scope): AggregateCall {
   const node = scope.environment.isStandard ? withWideSum(written, scope) : written;
   const { name, variants } = functionOf(node, "AGGREGATE", context);
   const widened = bindCall(node, name === "AVG" && node !== written ? [exactAverage] : variants, context);
-  const isVariable =
-    scope.environment.isStrict === true &&
-    node !== written &&
-    hasVariableScale(compileNode(written.args[0]!, context).type);
-  const call = { ...widened, type: withVariableScale(widened.type, isVariable) };
+  // The cast that widens the values has dropped the attributes of their type.
+  const given = scope.environment.isStrict && node !== written ? compileNode(written.args[0]!, context).type : null;
+  const type = withVariableScale(widened.type, hasVariableScale(given));
+  const call = { ...widened, type: name === "SUM" && given ? withMoneyScale(type, moneyScaleOf(given)) : type };
   if (node.distinct && call.types[0]) checkPadding(call.types[0], node.at);
   warnOfNullComparisons(node, "value", scope.environment);
   const varying = node.args.findLast((_, index) => call.constants[index] === undefined);

@@ -5,6 +5,7 @@ import { type DatabaseMeaning, type DataType, Types, type Value, ValueError } fr
 import { requireViewOrPull } from "../functions/definition";
 import {
   type Call,
+  callOf,
   childrenOf,
   type Expression,
   type ExpressionOf,
@@ -34,6 +35,7 @@ import {
 import { differenceText } from "../values/interval-text";
 import { rangeKindOf } from "../values/ranges";
 import { standardConverterOf } from "../values/standard-casts";
+import { watchInfinities } from "./infinite-times";
 import {
   compileDateBin,
   compileIntervalPart,
@@ -73,8 +75,12 @@ const withoutMeaning = (operand: Operand): Operand =>
 
 export function compileWithMeanings(node: Expression, context: Context, compile: Compile): Operand {
   const compiled = new Map<Expression, Operand>();
+  const infinities = context.scope.environment.hasLenientTypes ? undefined : watchInfinities(node);
   const operandOf = (child: Expression) =>
-    compiled.get(child) ?? compiled.set(child, context.compile(child, context)).get(child)!;
+    compiled.getOrInsertComputed(child, () => {
+      const operand = context.compile(child, context);
+      return infinities?.operand(operand) ?? operand;
+    });
   const plain: Site["plain"] = (other, replaced, keepsMeanings = false) => {
     const children = new Set(childrenOf(other));
     const compileChild = (child: Expression, inner: Context): Operand => {
@@ -88,7 +94,8 @@ export function compileWithMeanings(node: Expression, context: Context, compile:
     };
     return compile(other, { ...context, compile: compileChild });
   };
-  return compileSpecial(node, { context, operandOf, plain }) ?? plain(node);
+  const result = compileSpecial(node, { context, operandOf, plain }) ?? plain(node);
+  return infinities?.result(result) ?? result;
 }
 
 /** Compiles a node that needs a rule for meanings. Returns undefined if the plain rules apply. */
@@ -222,7 +229,8 @@ function compileCall(node: Call, site: Site): Operand | undefined {
     atCompileTime(at, () => requireViewOrPull(context.scope.environment));
     return compileDateBin(node, operandOf);
   }
-  if (definition ? definition.readsMeanings : BUILDS_JSON.test(name.text)) return plain(node, undefined, true);
+  if (!definition && BUILDS_JSON.test(name.text)) return plain(node, choicesAsJson(node, site), true);
+  if (definition?.readsMeanings) return plain(node, undefined, true);
   if (name.text === "COMPARABLE_TEXT" && !definition)
     return withoutMeaning(comparable(operandOf(first), meaningOf(operandOf(first).type), site));
   if (/^(?:EXTRACT|DATE_PART)$/.test(name.text) && args.length === 2) {
@@ -320,7 +328,7 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   if (meaningOf(operand.type) === "unordered" && isNumeric(type) && !context.scope.environment.hasLenientTypes)
     throw new SqlError("An inet, cidr, timetz or bit string cannot be cast to a number.", at);
   if (type.kind === "STRING" && hasVariableScale(operand.type) && !context.scope.substitute?.(node.operand)) {
-    const choice = withCastResults(node, operandOf);
+    const choice = withConvertedResults(node.operand, (result) => ({ ...node, operand: result }), operandOf);
     if (choice) return context.compile(choice, context);
   }
   if (isNotation(operand.type)) {
@@ -342,19 +350,34 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   return mapped(metered(operand, context), type, read);
 }
 
-/** In PostgreSQL, the result of COALESCE or CASE keeps the places of the chosen number, so each alternative is cast by itself. */
-function withCastResults(cast: ExpressionOf<"cast">, operandOf: Site["operandOf"]): Expression | undefined {
-  const { operand: choice } = cast;
-  const castOf = (operand: Expression): Expression => ({ ...cast, operand });
+/** Converts the arguments to JSON that choose among numbers with different places. */
+function choicesAsJson({ args, at }: Call, { context, operandOf }: Site): Map<Expression, Operand> {
+  const converted = new Map<Expression, Operand>();
+  if (context.scope.environment.hasLenientTypes) return converted;
+  for (const arg of args) {
+    if (arg.kind !== "call" && arg.kind !== "case") continue;
+    if (!hasVariableScale(operandOf(arg).type) || context.scope.substitute?.(arg)) continue;
+    const choice = withConvertedResults(arg, (result) => callOf("TO_JSON", [result], at), operandOf);
+    if (choice) converted.set(arg, context.compile(choice, context));
+  }
+  return converted;
+}
+
+/** In PostgreSQL, the result of COALESCE or CASE keeps the places of the chosen number, so each alternative is converted by itself. */
+function withConvertedResults(
+  choice: Expression,
+  convert: (result: Expression) => Expression,
+  operandOf: Site["operandOf"],
+): Expression | undefined {
   const areNumbers = (nodes: readonly Expression[]) => nodes.every((node) => operandOf(node).type?.kind !== "STRING");
   if (choice.kind === "call" && choice.name.text === "COALESCE" && areNumbers(choice.args))
-    return { ...choice, args: choice.args.map(castOf) };
+    return { ...choice, args: choice.args.map(convert) };
   if (choice.kind !== "case") return undefined;
   const { branches, otherwise } = choice;
   if (!areNumbers([...branches.map(({ result }) => result), ...(otherwise ? [otherwise] : [])])) return undefined;
   return {
     ...choice,
-    branches: branches.map((branch) => ({ ...branch, result: castOf(branch.result) })),
-    otherwise: otherwise && castOf(otherwise),
+    branches: branches.map((branch) => ({ ...branch, result: convert(branch.result) })),
+    otherwise: otherwise && convert(otherwise),
   };
 }

@@ -13,7 +13,10 @@ export interface Semantics {
   readonly ignoresOrderAndSets: boolean;
   /** A comparison with a scalar subquery is a join. It has the results of a threshold, but other stores and a higher cost. */
   readonly joinsScalarSubqueries: boolean;
-  /** Arrays, bit strings and infinite times are treated as their texts, a cast to SMALLINT accepts any INTEGER, and a lambda cannot compute with NULL. */
+  /**
+   * Arrays and bit strings are treated as their texts, infinite times as finite ones, and money as a decimal. A cast to SMALLINT
+   * accepts any INTEGER, a lambda cannot compute with NULL, regular expressions are Java's, and JSON drops trailing zeros.
+   */
   readonly hasLenientTypes: boolean;
   /** A push or persistent query fails instead of skipping a record, or of writing NULL for an expression that has failed. */
   readonly stopsAtFailures: boolean;

@@ -10,7 +10,7 @@ import {
   withMicros,
   withoutMicros,
 } from "@moldau/rows";
-import { paddingOf } from "./database-types";
+import { moneyScaleOf, paddingOf, withMoneyScale } from "./database-types";
 
 export type DecimalType = Extract<DataType, { kind: "DECIMAL" }>;
 
@@ -53,7 +53,8 @@ export function commonType(a: DataType, b: DataType): DataType | undefined {
     if (wider.kind !== "DECIMAL") return wider;
     const [x, y] = [asDecimal(a), asDecimal(b)];
     const scale = Math.max(x.scale, y.scale);
-    return Types.decimal(Math.max(x.precision - x.scale, y.precision - y.scale) + scale, scale);
+    const common = Types.decimal(Math.max(x.precision - x.scale, y.precision - y.scale) + scale, scale);
+    return withMoneyScale(common, moneyScaleOf(a) ?? moneyScaleOf(b));
   }
   if (a.kind === "ARRAY" && b.kind === "ARRAY") {
     const element = commonType(a.element, b.element);

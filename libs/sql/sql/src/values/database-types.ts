@@ -1,5 +1,5 @@
-// PostgreSQL's `real`, `char(n)` and `numeric` are attributes of DOUBLE, STRING and DECIMAL. Only captured tables and the standard
-// dialect set them, and formats store the plain type.
+// PostgreSQL's `real`, `char(n)`, `numeric` and `money` are attributes of DOUBLE, STRING and DECIMAL. Only captured tables and the
+// standard dialect set them, and formats store the plain type.
 import { type DataType, isReal, Overflow, Types } from "@moldau/rows";
 import { type Span, SqlError } from "../syntax";
 
@@ -15,10 +15,21 @@ export function withVariableScale(type: DataType, isVariable = true): DataType {
   return isVariable && type.kind === "DECIMAL" ? { ...type, hasVariableScale: true } : type;
 }
 
+export function moneyScaleOf(type: DataType | null): number | undefined {
+  return type?.kind === "DECIMAL" ? type.moneyScale : undefined;
+}
+
+/** With an undefined scale, the result is not money. */
+export function withMoneyScale(type: DataType, moneyScale: number | undefined): DataType {
+  if (type.kind !== "DECIMAL" || type.moneyScale === moneyScale) return type;
+  const { moneyScale: _, ...plain } = type;
+  return moneyScale === undefined ? plain : { ...plain, moneyScale };
+}
+
 /** Adds those attributes to the common type of the alternatives of a CASE, a COALESCE or a UNION ALL. */
 export function typeOfAlternatives(common: DataType, types: readonly DataType[]): DataType {
   if (types.some(isReal) && types.every((type) => isReal(type) || type.kind !== "DOUBLE")) return Types.REAL;
-  if (common.kind !== "DECIMAL") return common;
+  if (common.kind !== "DECIMAL" || common.moneyScale !== undefined) return common;
   const differs = (type: DataType) =>
     hasVariableScale(type) || (type.kind === "DECIMAL" ? type.scale : 0) !== common.scale;
   return withVariableScale(common, types.some(differs));

@@ -17,7 +17,7 @@ import type { Environment } from "../functions/definition";
 import { isZonedTime } from "./common-type";
 import { isContainer, type List } from "./compare";
 import { type Converter, converterOf, parseBoolean, roundToEven } from "./convert";
-import { hasVariableScale, paddingOf } from "./database-types";
+import { hasVariableScale, moneyScaleOf, paddingOf } from "./database-types";
 import { joinBounded } from "./limits";
 
 /** The digits that a double always holds, DBL_DIG. */
@@ -27,6 +27,11 @@ const REAL_DIGITS = 6;
 
 /** In captured columns, the ends of JavaScript's range of times stand for the infinities. */
 export const INFINITE_MS = 8.64e15;
+
+export const VARIABLE_SCALE_TEXT =
+  "this decimal has no fixed number of places, so its text would have other trailing zeros than in PostgreSQL; use ROUND(value, places) first";
+export const MONEY_TEXT =
+  "the text of money depends on the database's lc_monetary, which is not captured; cast the value to NUMERIC first";
 
 type Meanings = Pick<Environment, "hasKsqlTexts" | "hasLenientTypes" | "startMs">;
 
@@ -57,10 +62,8 @@ function conversion(from: DataType, to: DataType, meanings: Meanings): ((value: 
     return (value: number) =>
       Decimal.of(Number(value.toPrecision(from.isReal ? REAL_DIGITS : DOUBLE_DIGITS))).fit(to, "half-up");
   if (to.kind !== "STRING") return undefined;
-  if (hasVariableScale(from))
-    throw new ValueError(
-      "this decimal has no fixed number of places, so its text would have other trailing zeros than in PostgreSQL; use ROUND(value, places) first",
-    );
+  if (moneyScaleOf(from) !== undefined && !meanings.hasLenientTypes) throw new ValueError(MONEY_TEXT);
+  if (hasVariableScale(from)) throw new ValueError(VARIABLE_SCALE_TEXT);
   if (paddingOf(to) && from.kind !== "STRING") {
     const [print, pad] = [standardConverterOf(from, Types.STRING, meanings), converterOf(Types.STRING, to)!];
     return print && ((value: Value) => pad(print(value)));

@@ -1,13 +1,24 @@
 // Values as PostgreSQL's `to_json` prints them.
-import { type DataType, type Decimal, Types, type Value, ValueError } from "@moldau/rows";
+import { containsType, type DataType, type Decimal, Types, type Value, ValueError } from "@moldau/rows";
+import type { Semantics } from "../functions/definition";
 import { isLocalTime } from "./common-type";
 import type { List } from "./compare";
+import { hasVariableScale, moneyScaleOf } from "./database-types";
 import { checkedJson } from "./json-text";
 import { joinBounded } from "./limits";
 import { meaningOf } from "./meanings";
-import { standardConverterOf } from "./standard-casts";
+import { MONEY_TEXT, standardConverterOf, VARIABLE_SCALE_TEXT } from "./standard-casts";
 
 type Print = (value: never) => string;
+
+/** @throws ValueError if one of the types contains a number whose text in PostgreSQL is unknown */
+export function requireExactJson(types: readonly DataType[], { hasLenientTypes }: Partial<Semantics>): void {
+  if (hasLenientTypes) return;
+  for (const type of types) {
+    if (containsType(type, (each) => moneyScaleOf(each) !== undefined)) throw new ValueError(MONEY_TEXT);
+    if (containsType(type, hasVariableScale)) throw new ValueError(VARIABLE_SCALE_TEXT);
+  }
+}
 
 /** @throws ValueError if PostgreSQL's text of the type is not implemented */
 export function jsonPrinterOf(type: DataType): (value: Value) => string {

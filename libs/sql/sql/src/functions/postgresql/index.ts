@@ -2,8 +2,8 @@
 import { remainderInt64 } from "@moldau/rows";
 import { aggregateFunctions } from "../aggregate";
 import { type FunctionDefinition, scalarsOf, strict } from "../definition";
+import { standardRegexps } from "../regexps/standard-regexps";
 import { scalarFunctions } from "../scalar";
-import { standardRegexps } from "../scalar/regexp";
 import { aggregates } from "./aggregates";
 import { dateFunctions, standardDates } from "./dates";
 import { standardMath } from "./math";

@@ -1,49 +1,23 @@
 // Regular expressions in Java's syntax, run by RE2, which does not backtrack. It has no lookaround or backreferences.
-import { PatternError, re2CompileCost, toRe2Syntax } from "@moldau/base";
+import { PatternError, toRe2Syntax } from "@moldau/base";
 import { excerpt, type Value, ValueError } from "@moldau/rows";
-import { RE2JS, RE2JSException } from "re2js";
+import type { RE2JS } from "re2js";
 import { checkElements, checkLength } from "../../values/limits";
 import { budgetOf } from "../../values/row-budget";
-import {
-  type CallSite,
-  type Implementation,
-  rememberLast,
-  scalarsOf,
-  type Variant,
-  type VariantsByName,
-} from "../definition";
+import { type CallSite, type Implementation, rememberLast, scalarsOf, type Variant } from "../definition";
+import { checkPatternSize, compileProgram, searchStepsOf } from "../regexps/programs";
 import { split } from "./strings";
 
 const scalar = scalarsOf("REGULAR EXPRESSION");
 
-const PATTERN_LENGTH_MAX = 2000;
-/** These two limits bound the time of the compilation, which expands counted repetitions and wide character ranges. */
-const EXPANDED_LENGTH_MAX = 150_000;
-const WIDE_RANGES_MAX = 8;
-const PROGRAM_SIZE_MAX = 10_000;
-/** One search costs at most the size of the program times the length of the text. */
-const SEARCH_STEPS_MAX = 20_000_000;
-
 type Matcher = ReturnType<RE2JS["matcher"]>;
 
 function compile(pattern: string): RE2JS {
-  const { copies, wideRanges } = re2CompileCost(pattern);
-  const tooLarge = () => new ValueError(`the regular expression ${excerpt(pattern)} is too large`);
-  if (
-    pattern.length > PATTERN_LENGTH_MAX ||
-    pattern.length * copies > EXPANDED_LENGTH_MAX ||
-    wideRanges > WIDE_RANGES_MAX
-  ) {
-    throw tooLarge();
-  }
+  checkPatternSize(pattern);
   try {
-    const program = RE2JS.compile(toRe2Syntax(pattern));
-    if (program.programSize() > PROGRAM_SIZE_MAX) throw tooLarge();
-    return program;
+    return compileProgram(pattern, toRe2Syntax(pattern));
   } catch (error) {
-    if (error instanceof PatternError) throw new ValueError(`${excerpt(pattern)} ${error.message}`);
-    if (!(error instanceof RE2JSException)) throw error;
-    throw new ValueError(`${excerpt(pattern)} is not a supported regular expression (${error.message.slice(0, 200)})`);
+    throw error instanceof PatternError ? new ValueError(`${excerpt(pattern)} ${error.message}`) : error;
   }
 }
 
@@ -64,11 +38,7 @@ function withPattern(
     if (typeof known === "string") programOf(known);
     return bind(function* (pattern, text) {
       const program = programOf(pattern);
-      if (program.programSize() * text.length > SEARCH_STEPS_MAX) {
-        throw new ValueError("the text is too long for this regular expression");
-      }
-      // Each search is linear, but all searches in a text together can be quadratic. The pattern may also be new.
-      const steps = program.programSize() * (1 + text.length / 16);
+      const steps = searchStepsOf(program, text);
       const matcher = program.matcher(text);
       for (budget.charge(steps); matcher.find(); budget.charge(steps)) yield matcher;
     });
@@ -121,40 +91,55 @@ function replaced(
   return result + text.slice(copied);
 }
 
-/** Expands `\1`, `\&` and `\\`, as PostgreSQL does. */
-function expandBackslashes(replacement: string, matcher: Matcher): string {
+/** Expands `\1`, `\&` and `\\`, as PostgreSQL does. Group 0 is the whole match. */
+export function expandBackslashes(replacement: string, textOfGroup: (number: number) => string | null): string {
   let length = replacement.length;
   return replacement.replace(/\\([1-9&\\])/g, (_all, sign: string) => {
-    const text = sign === "\\" ? sign : (groupOf(matcher, sign === "&" ? 0 : Number(sign)) ?? "");
+    const text = sign === "\\" ? sign : (textOfGroup(sign === "&" ? 0 : Number(sign)) ?? "");
     checkLength((length += text.length));
     return text;
   });
 }
 
-/** The operators `~` and `~*`. */
-export function regexpTest(flags: string): Variant<Implementation> {
+/** The operators `~` and `~*` of a query with `hasLenientTypes`. */
+export function javaTest(flags: string): Variant<Implementation> {
   return withPattern("text STRING, pattern STRING", "BOOLEAN", 1, (matches) => (text: string, pattern: string) => {
     if (/\[:\w+:\]|\\[bB]/.test(pattern)) throw new ValueError("classes such as [:alpha:], and \\b, are not supported");
     return !matches(`(?${flags})${pattern}`, text).next().done;
   });
 }
 
-export const standardRegexps: VariantsByName = {
-  REGEXP_REPLACE: [
-    withPattern(
-      "text STRING, pattern STRING, replacement STRING, [flags STRING]",
-      "STRING",
-      1,
-      (matches) =>
-        (text: string, pattern: string, replacement: string, flags: string = "") => {
-          if (/[^gi]/.test(flags)) throw new ValueError("only the flags g and i are supported");
-          // In PostgreSQL, a dot also matches a line break.
-          const found = matches(`(?s${flags.includes("i") ? "i" : ""})${pattern}`, text);
-          return replaced(text, found, (match) => expandBackslashes(replacement, match), flags.includes("g"));
-        },
-    ),
-  ],
-};
+/** REGEXP_REPLACE of a query with `hasLenientTypes`, which has PostgreSQL's flags and replacements, but Java's patterns. */
+export const javaReplace = withPattern(
+  "text STRING, pattern STRING, replacement STRING, [flags STRING]",
+  "STRING",
+  1,
+  (matches) =>
+    (text: string, pattern: string, replacement: string, flags: string = "") => {
+      if (/[^gi]/.test(flags)) throw new ValueError("only the flags g and i are supported");
+      // In PostgreSQL, a dot also matches a line break.
+      const found = matches(`(?s${flags.includes("i") ? "i" : ""})${pattern}`, text);
+      const replace = (match: Matcher) => expandBackslashes(replacement, (number) => groupOf(match, number));
+      return replaced(text, found, replace, flags.includes("g"));
+    },
+);
+
+export const javaSplit = withPattern(
+  "text STRING, pattern STRING",
+  "ARRAY<STRING>",
+  1,
+  (matches) => (text: string, pattern: string) => {
+    if (pattern === "") return split(text, "");
+    const parts: string[] = [];
+    let copied = 0;
+    for (const match of matches(pattern, text)) {
+      if (match.end() === 0) continue;
+      checkElements(parts.push(text.slice(copied, match.start())));
+      copied = match.end();
+    }
+    return [...parts, text.slice(copied)];
+  },
+);
 
 export const regexpFunctions = [
   scalar(
@@ -200,19 +185,5 @@ export const regexpFunctions = [
         replaced(text, matches(pattern, text), (match) => expand(replacement, match)),
     ),
   ),
-  scalar(
-    "REGEXP_SPLIT_TO_ARRAY",
-    "Splits at every match. An empty pattern splits into characters.",
-    withPattern("text STRING, pattern STRING", "ARRAY<STRING>", 1, (matches) => (text: string, pattern: string) => {
-      if (pattern === "") return split(text, "");
-      const parts: string[] = [];
-      let copied = 0;
-      for (const match of matches(pattern, text)) {
-        if (match.end() === 0) continue;
-        checkElements(parts.push(text.slice(copied, match.start())));
-        copied = match.end();
-      }
-      return [...parts, text.slice(copied)];
-    }),
-  ),
+  scalar("REGEXP_SPLIT_TO_ARRAY", "Splits at every match. An empty pattern splits into characters.", javaSplit),
 ];

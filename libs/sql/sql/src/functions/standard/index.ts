@@ -1,11 +1,11 @@
 // The scalar functions that only the standard dialect has. They give way to an operator's own.
-import { type Value, ValueError } from "@moldau/rows";
+import { DAY_MS, type Value, ValueError } from "@moldau/rows";
 import { type List, valuesEqual } from "../../values/compare";
 import { joinBounded } from "../../values/limits";
 import { parseArrayText } from "../../values/meanings";
-import { standardConverterOf } from "../../values/standard-casts";
+import { INFINITE_MS, standardConverterOf } from "../../values/standard-casts";
 import { bound, nullable, strict, type VariantsByName, viewVariant } from "../definition";
-import { regexpTest } from "../scalar/regexp";
+import { regexpTest } from "../regexps/standard-regexps";
 import { ageFunctions } from "./age";
 import { arrayOperators } from "./arrays";
 import { jsonFunctions } from "./json";
@@ -43,9 +43,13 @@ const FUNCTIONS: VariantsByName = {
   ...jsonFunctions,
   ...patternFunctions,
   CHECK_SINGLE_ROW: [strict("several BOOLEAN", "BOOLEAN", checkSingleRow)],
+  ISFINITE: [
+    strict("time TIMESTAMP", "BOOLEAN", (ms: number) => Math.abs(ms) < INFINITE_MS),
+    strict("time DATE", "BOOLEAN", (days: number) => Math.abs(days) < INFINITE_MS / DAY_MS),
+  ],
   TIMEZONE: timeZoneVariants,
-  TEXTREGEXEQ: [regexpTest("s")],
-  TEXTICREGEXEQ: [regexpTest("si")],
+  TEXTREGEXEQ: [regexpTest({ ignoresCase: false })],
+  TEXTICREGEXEQ: [regexpTest({ ignoresCase: true })],
   EQUALS_ANY: [nullable("value T, array ARRAY<T>", "BOOLEAN", equalsAny), { ...equalsAnyInText, acceptsNull: true }],
   TRANSLATE: [strict("text STRING, from STRING, to STRING", "STRING", translate)],
   ARRAY_TO_STRING: [

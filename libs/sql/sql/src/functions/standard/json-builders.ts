@@ -2,7 +2,7 @@
 import { type DataType, type Value, ValueError } from "@moldau/rows";
 import { jsonbText, jsonKindOf } from "../../values/json-text";
 import { joinBounded } from "../../values/limits";
-import { jsonPrinterOf } from "../../values/to-json";
+import { jsonPrinterOf, requireExactJson } from "../../values/to-json";
 import type { Implementation, Variant, VariantsByName } from "../definition";
 
 export const JSON_TYPE: DataType = { kind: "STRING", meaning: "json" };
@@ -18,7 +18,8 @@ function builder(
     returns: "STRING",
     resultType: () => JSON_TYPE,
     acceptsNull,
-    bind({ types }) {
+    bind({ types, environment }) {
+      requireExactJson(types, environment);
       const printers = types.map(jsonPrinterOf);
       return (...values: Value[]) => build(values.map((value, index) => printers[index]!(value)));
     },

@@ -99,11 +99,11 @@ function similarToRegexp(pattern: string, escape = "\\"): string {
     else if (character === "\\" && escape !== "\\") source += "\\\\";
     else if (character !== escape) {
       source += isInClass ? character : (SIMILAR_PARTS[character] ?? character);
-      isInClass = isInClass ? character !== "]" : character === "[";
+      isInClass = isInClass ? character !== "]" || /\[:\w+:\]$/.test(source.slice(-12)) : character === "[";
     }
     isEscaped = !isEscaped && character === escape;
   }
-  return `^(?:${source})\\z`;
+  return `^(?:${source})$`;
 }
 
 const SIMILAR_PARTS: Readonly<Record<string, string>> = { "%": ".*", _: ".", ".": "\\.", "^": "\\^", $: "\\$" };

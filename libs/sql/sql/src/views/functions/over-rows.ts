@@ -13,7 +13,7 @@ import { withoutPadding, paddingOf } from "../../values/database-types";
 import { jsonbText } from "../../values/json-text";
 import { checkElements, joinBounded } from "../../values/limits";
 import { comparableText, isInterval, meaningOf, rejectStoredInterval, withMeaning } from "../../values/meanings";
-import { jsonPrinterOf } from "../../values/to-json";
+import { jsonPrinterOf, requireExactJson } from "../../values/to-json";
 import { comparatorOf } from "./sorting";
 
 /** Computes an aggregate from the sorted entries of a group. For WITHIN GROUP, the entries exclude NULL. */
@@ -151,6 +151,7 @@ export function compileCollecting(call: Call, compiler: Compiler): CollectingCal
   const fractions = constants.length === 1 && Array.isArray(constants[0]) ? (constants[0] as Value[]) : undefined;
   const collector = atCompileTime(at, () => {
     if (!isValid) return undefined;
+    if (name.text.startsWith("JSON")) requireExactJson(types, compiler.context.environment);
     return fractions ? overFractions(define, types, fractions) : define(types, constants);
   });
   if (!collector)
