@@ -12,6 +12,8 @@ const FIXED_KEYS: Keys = {
   "tombstones.on.delete": "true",
   "skipped.operations": "t",
   "skip.tables.without.key": "true",
+  // Only release 0.7 has another value. It expects the key in stored captures, during an upgrade and after a rollback.
+  "stale.rows.handling.mode": "snapshot",
   "snapshot.mode": "initial",
 };
 

@@ -21,10 +21,8 @@ export const ACCESS_TYPES = ["user", "quota", "acl"] as const;
 export function extraSettings(declared: Resource, observed: Observed, ownedKeys: readonly string[]): Difference[] {
   const { type, implied, sharedKeys = [] } = declared;
   // The worker stores the format of a capture, and the keys with which a connector continues its topics, tables and folders.
-  // Release 0.7 stored `stale.rows.handling.mode` in each capture, with the only value that it can still have.
   const captureFormat = isCapture(declared.fields) ? Object.keys(convertersOf("avro")) : [];
-  const chosenByWorker =
-    type === "connector" ? [...captureFormat, COERCION_KEY, RAW_ENCODINGS_KEY, "stale.rows.handling.mode"] : [];
+  const chosenByWorker = type === "connector" ? [...captureFormat, COERCION_KEY, RAW_ENCODINGS_KEY] : [];
   const formerDefaults = type === "connector" ? formerDefaultsOf(declared.fields) : {};
   const isFormerDefault = (key: string) => key in formerDefaults && formerDefaults[key] === observed.fields[key];
   return Object.keys({ ...observed.fields, ...implied })

@@ -95,12 +95,5 @@ export function configsOf(wishes: Wishes, form: Form): Sides<Config> {
 function plannedKeys({ plan }: Wishes, { stored }: Form, side: "source" | "sink"): Config {
   const existing = stored[side];
   const omitted = LATER_KEYS[side].filter((key) => existing && !existing[key]);
-  // Release 0.7 stored this value, which has no effect. Dropping it would restart the connector.
-  const kept = Object.entries(existing ?? {}).filter(
-    (entry) => entry.join("=") === "stale.rows.handling.mode=snapshot",
-  );
-  return Object.fromEntries([
-    ...Object.entries(plan[side]).filter(([key]) => !omitted.includes(key)),
-    ...kept,
-  ]) as Config;
+  return Object.fromEntries(Object.entries(plan[side]).filter(([key]) => !omitted.includes(key))) as Config;
 }

@@ -47,6 +47,8 @@ export function planCopy(request: CopyRequest): Record<"source" | "sink", Config
       name: `${name}-source`,
       ...sourceKeys(source, { name, tables, hasOneSchema: !keepsSchemas }),
       ...keys.source,
+      // Without it, a worker of release 0.7 would not repair the copy.
+      "stale.rows.handling.mode": "snapshot",
       "incompatible.schema.handling.mode": "relax",
       "skip.tables.without.key": "true",
       "skipped.operations": "none",
