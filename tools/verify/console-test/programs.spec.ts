@@ -1,4 +1,5 @@
 // A cluster of four programs, each with an admin port of its own.
+import { createServer } from "node:http";
 import { createAdmin, createProducer } from "@moldau/client";
 import type { Failure, Reads, SearchProgress } from "@moldau/console-api";
 import { freePorts, until } from "../../support/cluster";
@@ -6,6 +7,17 @@ import { post, start, statusOf, stopPrograms } from "./programs";
 
 let bootstrap: string[];
 const consoles: Record<string, string> = {};
+
+/** Stands in for a SQL server, which the console asks to parse a script. */
+const sqlPaths: (string | undefined)[] = [];
+const sqlServer = createServer((request, response) => {
+  sqlPaths.push(request.url);
+  const statements = [
+    { at: { start: 0, end: 12 }, ksql: "SHOW TOPICS;", kind: "show" },
+    { at: { start: 13, end: 27 }, ksql: "DROP STREAM a;", kind: "drop" },
+  ];
+  response.setHeader("content-type", "application/json").end(JSON.stringify({ statements }));
+});
 
 async function freeAddresses(count: number): Promise<string[]> {
   return (await freePorts(count)).map((port) => `127.0.0.1:${port}`);
@@ -17,12 +29,13 @@ async function read<Name extends keyof Reads>(app: string, name: Name, query = "
 }
 
 beforeAll(async () => {
-  const [quorum, kafka, ...free] = await freeAddresses(9);
+  const [quorum, kafka, sql, ...free] = await freeAddresses(10);
+  sqlServer.listen(Number(sql!.split(":")[1]), "127.0.0.1").unref();
   bootstrap = [kafka!];
   const nodes = {
     controller: [`listeners=RPC://${quorum}`],
     standalone: ["process.roles=broker,gateway", `listeners=PLAINTEXT://${kafka},RPC://${free.pop()}`],
-    coordinator: [`listeners=RPC://${free.pop()}`],
+    coordinator: [`listeners=RPC://${free.pop()}`, `moldau.console.sql.url=http://${sql}`],
     broker: [`listeners=RPC://${free.pop()}`, "moldau.console.access=network"],
   };
   for (const [i, [app, own]] of Object.entries(nodes).entries()) {
@@ -50,7 +63,10 @@ beforeAll(async () => {
   }
 }, 120_000);
 
-afterAll(stopPrograms, 60_000);
+afterAll(async () => {
+  await stopPrograms();
+  sqlServer.close();
+}, 60_000);
 
 it.each(["controller", "standalone", "coordinator"])(
   "the console of the %s program shows the whole cluster",
@@ -115,11 +131,12 @@ it.each([
 });
 
 it("rejects a script with a change in a read-only console", async () => {
-  const response = await post(`${consoles.standalone}api/sql`, {
+  const response = await post(`${consoles.coordinator}api/sql`, {
     script: "SHOW TOPICS; DROP STREAM a;",
     offsetReset: "latest",
   });
   expect(await response.text()).toMatch(/^{"type":"error","text":"this console is read-only/);
+  expect(sqlPaths).not.toContain("/ksql");
 });
 
 it.each(["validate-connector", "dry-run-connector", "save-connector", "control-connector"])(
