@@ -4,8 +4,8 @@ import { CHUNK_BYTES, OutputBytes } from "./output-bytes";
 const large = fc.nat(2 * CHUNK_BYTES).map((length) => Buffer.alloc(length, length % 251));
 const step = fc.oneof(fc.uint8Array({ maxLength: 40 }), large, fc.string({ unit: "grapheme" }), fc.maxSafeInteger());
 
-it("returns everything in order, and never changes the bytes that were taken", () => {
-  fc.assert(
+it("returns everything in order, and never changes the bytes that were taken", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(step, { maxLength: 5 }), { maxLength: 5 }), (chunks) => {
       const out = new OutputBytes();
       const taken = chunks.map((steps) => {

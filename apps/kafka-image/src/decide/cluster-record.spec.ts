@@ -101,7 +101,7 @@ interface Container {
 
 const EVENTS = ["round", "round", "round", "round", "round", "round", "log", "kill", "wipe", "forget"] as const;
 
-test("in any order of starts, kills and lost data, running brokers have one cluster after a round of each", () => {
+test("in any order of starts, kills and lost data, running brokers have one cluster after a round of each", async () => {
   let sharedRuns = 0;
   const events = fc.array(fc.tuple(fc.constantFrom(...EVENTS), fc.nat(2)), { minLength: 60, maxLength: 120 });
   const property = fc.property(events, (steps) => {
@@ -135,6 +135,6 @@ test("in any order of starts, kills and lost data, running brokers have one clus
     expect(new Set(clusters()).size).toBeLessThan(2);
     if (clusters().length > 1) sharedRuns++;
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
   expect(sharedRuns).toBeGreaterThan(10);
 });

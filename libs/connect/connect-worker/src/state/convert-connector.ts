@@ -126,9 +126,9 @@ function withFormerDefaults(given: Properties, { runtimeProperties }: Worker["se
   };
   const inherited = Object.fromEntries(Object.entries(runtimeProperties).filter(([key]) => isOfWorker(key)));
   const former = formerDefaultsOf({ ...given, ...inherited });
+  const wasIgnored = (key: string): boolean => CONVERTER_SECTION.test(key) && isOfWorker(key) && !(key in former);
   const isVoid = ([key, value]: [string, string]): boolean =>
-    REMOVED_VALUES.get(key) === value.trim().toLowerCase() ||
-    (CONVERTER_SECTION.test(key) && isOfWorker(key) && !(key in former));
+    REMOVED_VALUES.get(key) === value.trim().toLowerCase() || wasIgnored(key);
   const config = Object.fromEntries(Object.entries(given).filter((entry) => !isVoid(entry)));
   const lacking = Object.entries(former).filter(([key]) => !Object.hasOwn(config, key) && !(key in inherited));
   return { ...config, ...Object.fromEntries(lacking) };

@@ -1,10 +1,10 @@
 import * as fc from "fast-check";
 import { NewestRecords } from "./newest-records";
 
-it("counts the same records as a Map, and ignores offsets outside its range", () => {
+it("counts the same records as a Map, and ignores offsets outside its range", async () => {
   const from = 2 ** 40;
   const state = fc.constantFrom("absent", "value", "tombstone", "removed value", "removed tombstone");
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(state, { minLength: 12, maxLength: 40 }), fc.nat(9), fc.nat(9), (states, a, b) => {
       const newest = new NewestRecords({ from, to: from + 10 });
       // The first state is that of the offset before the range.
