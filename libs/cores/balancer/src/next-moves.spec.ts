@@ -43,6 +43,15 @@ describe("repair", () => {
     expect(plan(clusterOf(brokers, [on123])).moves).toHaveLength(1);
   });
 
+  it("is delayed after an outage only if a replica is still offline", () => {
+    const goalsOf = (...cluster: Parameters<typeof clusterOf>) =>
+      plan({ ...clusterOf(...cluster), isRecovering: true }).obstacles.map(({ goal }) => goal);
+    expect(goalsOf([up, up, up, up], [on123])).toEqual(["replicas"]);
+    expect(goalsOf([up, up, up, down], [on123])).toEqual(["replicas"]);
+    expect(goalsOf([up, up, lost, up], [on123])).toEqual(["repair"]);
+    expect(goalsOf([up, up, up, up], [{ failed: [3], ...on123 }])).toEqual(["repair"]);
+  });
+
   it.each([
     [{ replicas: [3] }, "no replica is available"],
     [{ replicas: [1, 2, 3, 4] }, "add a broker"],

@@ -36,7 +36,7 @@ export function* planNextMoves(cluster: ClusterState, settings: PlanSettings): S
   yield* addReplicas(layout);
   let allowed = result();
   let uneven: Plan["uneven"] = new Set();
-  if (mode !== "off" && !mayRepair) noteOutage(layout, members, isOutage);
+  if (mode !== "off" && !mayRepair) yield* noteOutage(layout, members, isOutage);
   if (mode !== "off" && mayRepair) {
     if (mode === "advise") yield* replaceReplicas(layout, { drain: false, repair: true });
     yield* notePendingRepairs(layout, settings);
@@ -77,14 +77,19 @@ function isSingleFailure(members: readonly Broker[]): boolean {
   return machinesOf(down) === 1 && machinesOf(members) >= 3;
 }
 
-function noteOutage(layout: Layout, members: readonly Broker[], isOutage: boolean): void {
+function* noteOutage(layout: Layout, members: readonly Broker[], isOutage: boolean): Steps<void> {
   const down = members.filter(({ state }) => !isRunning(state));
-  const outage = { goal: "repair", brokers: named(down) } as const;
-  if (!isOutage) layout.note(obstacle("outage-settling", outage));
-  else
-    layout.note(
-      obstacle(down.every(({ state }) => state.state === "down") ? "outage-ongoing" : "outage-lasting", outage),
-    );
+  if (isOutage) {
+    const problem = down.every(({ state }) => state.state === "down") ? "outage-ongoing" : "outage-lasting";
+    return layout.note(obstacle(problem, { goal: "repair", brokers: named(down) }));
+  }
+  // Health reports a delayed repair. A cluster that has started or returned whole has nothing to repair.
+  let delaysRepair = false;
+  for (const { replicas, state } of layout.slots) {
+    yield;
+    delaysRepair ||= replicas.some((id) => !isRunning(layout.broker(id).state) || state.failed.includes(id));
+  }
+  layout.note(obstacle("outage-settling", { goal: delaysRepair ? "repair" : "replicas" }));
 }
 
 function* notePendingRepairs(layout: Layout, { repairAfterMs }: PlanSettings): Steps<void> {
