@@ -1,14 +1,7 @@
 // A cheap load generator that does not become the bottleneck: frames are encoded once and only the correlation id changes; answers
 // are counted by their length prefix and not decoded.
 import { connect, type Socket } from "node:net";
-import { build as buildHistogram, type Histogram } from "hdr-histogram-js";
 import { Reader, Writer, writeRequestHeader } from "@moldau/protocol";
-
-export interface Frame {
-  bytes: Buffer;
-  /** Bytes counted for MB/s. */
-  payloadBytes: number;
-}
 
 /** A request frame with length and header, and the correlation id at offset 8. */
 export function frameOf(apiKey: number, apiVersion: number, write: (writer: Writer) => void): Buffer {
@@ -74,48 +67,6 @@ export class LoadConnection {
       this.inBody = !this.inBody;
     }
   }
-}
-
-export interface LoadResult {
-  mbPerSecond: number;
-  requestsPerSecond: number;
-  p50Ms: number;
-  p99Ms: number;
-}
-
-/** Sends `total` requests over several connections with `inFlight` each. `frameFor` returns a frame for each slot. */
-export async function load(options: {
-  connections: LoadConnection[];
-  inFlight: number;
-  total: number;
-  frameFor(connection: number, slot: number): Frame;
-  check(answer: Buffer): void;
-}): Promise<LoadResult> {
-  const times: Histogram = buildHistogram({ highestTrackableValue: 60_000_000 });
-  let left = options.total;
-  let payload = 0;
-  const started = performance.now();
-  await Promise.all(
-    options.connections.flatMap((connection, c) =>
-      Array.from({ length: options.inFlight }, async (_, slot) => {
-        const frame = options.frameFor(c, slot);
-        while (left-- > 0) {
-          const sentAt = performance.now();
-          const answer = await connection.send(frame.bytes);
-          times.recordValue(Math.round((performance.now() - sentAt) * 1000));
-          options.check(answer);
-          payload += frame.payloadBytes;
-        }
-      }),
-    ),
-  );
-  const seconds = (performance.now() - started) / 1000;
-  return {
-    mbPerSecond: payload / 1e6 / seconds,
-    requestsPerSecond: options.total / seconds,
-    p50Ms: times.getValueAtPercentile(50) / 1000,
-    p99Ms: times.getValueAtPercentile(99) / 1000,
-  };
 }
 
 /** A reader positioned after the response header (`flexible`: including its empty tag section). */

@@ -42,7 +42,7 @@ Sub-commands with options of their own (--help):
   npm run bench -- against      this checkout beside a release or another checkout
   npm run bench -- gateway      the cost of a standalone gateway, and what it saves a broker
   npm run bench -- groups       many groups on one coordinator, and takeover after a failure
-  npm run bench -- compaction   effect of compaction on other clients
+  npm run bench -- compaction   cost of compaction, and its effect on other clients
   npm run bench -- logins       effect of many logins on producers
   npm run bench -- tenants      effect of a busy tenant on another, and of many tenants on a gateway
   npm run bench -- --connect    change capture beside Debezium

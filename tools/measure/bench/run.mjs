@@ -4,7 +4,9 @@
 //   npm run bench -- together …       production/together.ts: those deployments of two checkouts, or beside Apache Kafka, at the same time
 //   npm run bench -- fan-out …        fan-out/run.ts: 8 and 32 consumer groups behind one gateway, beside Apache Kafka
 //   npm run bench -- groups …         groups/groups.ts: heartbeats of many groups, takeover by another coordinator
-//   npm run bench -- compaction …     workloads/compaction.ts: produce and fetch during the compaction of another partition
+//   npm run bench -- compaction …     storage/compaction.ts: the CPU time of compaction, and its effect on other clients, beside Apache Kafka
+//   npm run bench -- codecs …         storage/codecs.ts: the CPU time for compressed batches, beside Apache Kafka
+//   npm run bench -- replicas …       storage/replicas.ts: the CPU time for creating a replica, beside Apache Kafka
 //   npm run bench -- recovery …       workloads/recovery.ts: start after kill -9, produce and fetch during the recovery of another broker
 //   npm run bench -- replication …    replication/run.ts: three replicas beside Apache Kafka, one broker, and idle partitions
 //   npm run bench -- mirror …         mirror/run.ts: moldau mirror beside MirrorMaker 2, and with a distant source
@@ -27,7 +29,6 @@
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 //   npm run bench -- test-cluster …   workloads/test-cluster.ts: the start of moldau test-cluster with these flags, a reset, a new group
 //   npm run bench -- kafkajs …        kafkajs/run.ts: the same program with moldau/kafkajs and with kafkajs
-//   npm run bench -- inspection …     batch-inspection.ts: CPU time that the search for trace contexts adds to untraced traffic
 //   npm run bench -- discovery …      client-discovery.ts: the share of a gateway's CPU time that finding producers takes
 import { spawn } from "node:child_process";
 import { dirname, join } from "node:path";
@@ -40,7 +41,9 @@ const others = {
   together: "production/together.ts",
   "fan-out": "fan-out/run.ts",
   groups: "groups/groups.ts",
-  compaction: "workloads/compaction.ts",
+  compaction: "storage/compaction.ts",
+  codecs: "storage/codecs.ts",
+  replicas: "storage/replicas.ts",
   recovery: "workloads/recovery.ts",
   replication: "replication/run.ts",
   mirror: "mirror/run.ts",
@@ -69,7 +72,6 @@ const others = {
   testkit: "workloads/testkit-reset.ts",
   "test-cluster": "workloads/test-cluster.ts",
   kafkajs: "kafkajs/run.ts",
-  inspection: "batch-inspection.ts",
   discovery: "client-discovery.ts",
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];

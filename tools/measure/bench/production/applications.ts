@@ -18,7 +18,7 @@ import type { Deployment } from "./deployments";
 export interface Workload {
   library: Library;
   groups?: number;
-  compression?: "lz4";
+  compression?: "lz4" | "zstd";
   /** Each producer commits every 100 ms, and the consumers read committed records. */
   isTransactional?: boolean;
 }

@@ -25,10 +25,10 @@ import { stillImproving, warmUp } from "./warm-up";
 const usage = `Measures three brokers with TLS, SCRAM and ACLs under stock clients, beside Apache Kafka. Takes about 30 minutes.
 Four producers write keyed records of 1 KB to 100 partitions with three replicas, and a group of three reads them.
 
-  --parts LIST       default: java,librdkafka,lz4,transactions,groups
+  --parts LIST       default: java,librdkafka,lz4,zstd,transactions,groups
                        java          200 and 2,000 records a second, and the highest rate
-                       librdkafka    200 a second, like the following parts
-                       lz4           compressed batches
+                       librdkafka    200 a second, like transactions and groups
+                       lz4, zstd     compressed batches, at 200 a second and the highest rate
                        transactions  a commit every 100 ms, and read_committed
                        groups        ten groups on the topic
   --systems LIST     default: kafka,gateways,direct; the first one is the reference
@@ -44,7 +44,7 @@ Four producers write keyed records of 1 KB to 100 partitions with three replicas
 
 const { values } = parseArgs({
   options: {
-    parts: { type: "string", default: "java,librdkafka,lz4,transactions,groups" },
+    parts: { type: "string", default: "java,librdkafka,lz4,zstd,transactions,groups" },
     systems: { type: "string", default: "kafka,gateways,direct" },
     against: { type: "string" },
     rates: { type: "string" },
@@ -186,7 +186,8 @@ runParts(
   {
     java: part("java", { library: "java" }, { rates: [200, 2_000, 0], hasBefore: true }),
     librdkafka: part("librdkafka", { library: "librdkafka" }),
-    lz4: part("lz4", { library: "java", compression: "lz4" }),
+    lz4: part("lz4", { library: "java", compression: "lz4" }, { rates: [200, 0] }),
+    zstd: part("zstd", { library: "java", compression: "zstd" }, { rates: [200, 0] }),
     transactions: part("transactions", { library: "java", isTransactional: true }),
     groups: part("groups", { library: "java", groups: 10 }),
   },
