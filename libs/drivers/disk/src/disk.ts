@@ -90,8 +90,8 @@ export interface Disk {
   facts(path: string): Promise<FileFacts>;
   list(path: string): Promise<DirectoryEntry[]>;
   readFile(path: string): Promise<Uint8Array>;
-  /** Creates missing parents too. Each new directory is private to this user, unless `isShared`. */
-  makeDirectory(path: string, options?: { isShared?: boolean }): Promise<void>;
+  /** Creates missing parents too. Each new directory is private to this user, unless `isShared`. Returns false if the directory existed. */
+  makeDirectory(path: string, options?: { isShared?: boolean }): Promise<boolean>;
   rename(from: string, to: string): Promise<void>;
   /** Gives a file a second name; rejects with EEXIST if the name is in use. */
   link(existing: string, path: string): Promise<void>;

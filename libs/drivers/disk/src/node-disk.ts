@@ -277,14 +277,17 @@ function partsAfter(parts: readonly Uint8Array[], count: number): readonly Uint8
 }
 
 /** Node's recursive `mkdir` reports a full or failed disk as ENOENT, so a plain call follows to get the real error. */
-async function makeDirectory(path: string, mode: number): Promise<void> {
+async function makeDirectory(path: string, mode: number): Promise<boolean> {
   const make = (recursive: boolean) =>
-    nameChange((done) => fs.mkdir(path, { recursive, mode }, (error) => done(error)));
+    semaphoreOf("names").run(async () => {
+      const firstCreated = await call<string | undefined>((done) => fs.mkdir(path, { recursive, mode }, done));
+      return !recursive || firstCreated !== undefined;
+    });
   try {
-    await make(true);
+    return await make(true);
   } catch (error) {
     if (!isMissing(error) || dirname(path) === path) throw error;
     await makeDirectory(dirname(path), mode);
-    await make(false).catch((cause: Error) => (errnoOf(cause) === "EEXIST" ? make(true) : Promise.reject(cause)));
+    return make(false).catch((cause: Error) => (errnoOf(cause) === "EEXIST" ? make(true) : Promise.reject(cause)));
   }
 }

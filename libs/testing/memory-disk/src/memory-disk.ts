@@ -214,11 +214,13 @@ export class MemoryDisk implements Disk {
     return Buffer.from(this.#file("readFile", path).content);
   }
 
-  async makeDirectory(path: string): Promise<void> {
+  async makeDirectory(path: string): Promise<boolean> {
     await this.#before("makeDirectory", path);
-    if (this.#find(path) instanceof MemoryDirectory) return;
+    if (this.#find(path) instanceof MemoryDirectory) return false;
     if (this.#find(dirname(path)) === undefined) await this.makeDirectory(dirname(path));
-    if (this.#find(path) === undefined) this.#add("makeDirectory", path, new MemoryDirectory(this.rules));
+    if (this.#find(path) !== undefined) return false;
+    this.#add("makeDirectory", path, new MemoryDirectory(this.rules));
+    return true;
   }
 
   async rename(from: string, to: string): Promise<void> {

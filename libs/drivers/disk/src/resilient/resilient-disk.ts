@@ -151,7 +151,7 @@ export class ResilientDisk implements Disk {
   readFile(path: string): Promise<Uint8Array> {
     return this.#withDescriptor(() => this.#disk.readFile(path));
   }
-  makeDirectory(path: string): Promise<void> {
+  makeDirectory(path: string): Promise<boolean> {
     return this.#withSpace(path, () => this.#disk.makeDirectory(path));
   }
   rename(from: string, to: string): Promise<void> {

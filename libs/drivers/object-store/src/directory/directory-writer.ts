@@ -80,8 +80,8 @@ export class DirectoryWriter {
     }
   }
 
-  makeFolder(path: string): Promise<void> {
-    return this.disk.makeDirectory(path, { isShared: this.isShared });
+  async makeFolder(path: string): Promise<void> {
+    await this.disk.makeDirectory(path, { isShared: this.isShared });
   }
 
   private async writeTemporary(path: string, body: Body, { signal }: CallOptions): Promise<string> {

@@ -37,6 +37,7 @@ import type { PartitionLog } from "../log/partition-log";
 import { LogStartCheckpoint, type LogStarts } from "./log-start-checkpoint";
 import { OffsetCheckpoint } from "./offset-checkpoint";
 import { errnoOf, isMissing, StorageError, storageFailure } from "../storage-error";
+import { TopicIdFiles } from "./topic-id-files";
 
 /** The cluster and node that the store belongs to. */
 export interface DirectoryIdentity {
@@ -64,6 +65,7 @@ export class LogDirectory implements LogHome {
   readonly logs = new Set<PartitionLog>();
   /** Limits the logs that are created at a time, so that the first ones are usable early. */
   readonly creations = new Semaphore(FILES_AT_ONCE);
+  readonly topicIds: TopicIdFiles;
   /**
    * Whether the logs' inventories, the files that list their segments, were valid at the start. They are not if Kafka or a
    * release without them has used the directory since.
@@ -84,6 +86,7 @@ export class LogDirectory implements LogHome {
 
   constructor(environment: StoreEnvironment, deletions: DeletionQueue, path: string) {
     this.path = path;
+    this.topicIds = new TopicIdFiles(environment.disk);
     this.reserve = environment.disk.reserveOf(path)!;
     this.#environment = environment;
     this.#deletions = deletions;

@@ -48,8 +48,11 @@ export async function createLogDirectory(
   directory: string,
   log: { topic: string; partition: number },
 ): Promise<string> {
-  const path = await pathOfNewLog(disk, directory, log);
-  await disk.makeDirectory(path);
+  let path = join(directory, partitionDirectory(storableTopic(disk, log.topic), log.partition));
+  if (!(await disk.makeDirectory(path))) {
+    path = await pathOfNewLog(disk, directory, log);
+    await disk.makeDirectory(path);
+  }
   await writeTopicName(disk, path, log.topic);
   return path;
 }

@@ -1,13 +1,12 @@
 import { assert, KafkaError, type Uuid } from "@moldau/base";
 import { basename, join, resolve } from "node:path";
 import { forEachLimited } from "@moldau/timers";
-import { writePartitionMetadata } from "../files/checkpoint-files";
 import { DeletionQueue } from "./deletion-queue";
 import { CleaningAborted } from "../cleaner/cleaning-aborted";
 import type { StoreEnvironment } from "../environment";
-import { FileSuffix, INVENTORY_FILE, PARTITION_METADATA_FILE, partitionDirectory } from "../files/file-names";
+import { FileSuffix, INVENTORY_FILE, partitionDirectory } from "../files/file-names";
 import { FutureLogs, setAsideAs } from "./future-logs";
-import { FILES_AT_ONCE, foldCase, isWithin, replaceFile } from "@moldau/disk";
+import { FILES_AT_ONCE, foldCase, isWithin } from "@moldau/disk";
 import { NoSpaceForInventory } from "../damage/inventory-file";
 import type { LogConfig } from "../log/log-config";
 import { loadLogs } from "./load-logs";
@@ -321,9 +320,7 @@ export class LogStore {
     try {
       await directory.creations.run(async () => {
         path = existing?.path ?? (await createLogDirectory(disk, directory.path, log));
-        await replaceFile(disk, join(path, PARTITION_METADATA_FILE), writePartitionMetadata(log.topicId), {
-          syncDirectory: false,
-        });
+        await directory.topicIds.write(path, log.topicId);
       });
     } catch (error) {
       throw directory.fail("Creating a log", path, error);
@@ -359,6 +356,7 @@ export class LogStore {
 
   async #retire(directory: LogDirectory, log: PartitionLog, state: "delete" | "stray"): Promise<string> {
     this.#retiring.add(log.path);
+    directory.topicIds.forget(log.topicId);
     await this.#pacer.next();
     await log.retire().finally(() => this.#retiring.delete(log.path));
     const path = await setAsideAs(this.#environment, directory, log, { state, delayMs: log.config.fileDeleteDelayMs });

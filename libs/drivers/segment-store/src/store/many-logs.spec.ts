@@ -12,6 +12,33 @@ async function storeWithRecords() {
   return { ...opened, log: logs[0]! };
 }
 
+it("creates the logs of a topic with one sync, after which all have its id", async () => {
+  const { store, disk } = await openStore();
+  disk.counts.clear();
+  const logs = await Promise.all(Array.from({ length: LOGS }, (_, i) => createLog(store, smallSegments, i)));
+  expect([syncsOf(disk), disk.counts.get("list"), disk.counts.get("link")]).toEqual([1, undefined, LOGS - 1]);
+  await appendOne(logs[7]!, { epoch: 3 });
+  await logs[7]!.flush();
+  await store.writeCheckpoints();
+  expect((await openStore({ disk: disk.crash("onlySynced") })).store.log(TOPIC_ID, 7)!.logEndOffset).toBe(1);
+});
+
+it("writes the topic id of each log where hard links fail", async () => {
+  const { store, disk } = await openStore();
+  disk.failing = (operation) => (operation === "link" ? "EPERM" : undefined);
+  await Promise.all([0, 1].map((partition) => createLog(store, smallSegments, partition)));
+  expect(String(disk.contentOf("/data/orders-1/partition.metadata"))).toContain(TOPIC_ID);
+});
+
+it("takes no topic id from a path that now belongs to another topic", async () => {
+  const { store, disk } = await openStore();
+  await createLog(store);
+  await store.deleteLog(TOPIC_ID, 0);
+  await store.createLog({ topic: "orders", topicId: "B".repeat(22), partition: 0, config: smallSegments });
+  await createLog(store, smallSegments, 1);
+  expect(String(disk.contentOf("/data/orders-1/partition.metadata"))).toContain(TOPIC_ID);
+});
+
 it("creates only the segment for the first batch", async () => {
   const { disk } = await storeWithRecords();
   expect((await disk.list("/data/orders-0")).map(({ name }) => name)).toEqual([
