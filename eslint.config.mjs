@@ -101,6 +101,7 @@ export default tseslint.config(
     ignores: [
       "**/*.spec.ts",
       "**/testing/**",
+      "libs/drivers/compression/src/zlib-internals.ts",
       "libs/drivers/net/src/node-internals.ts",
       "libs/drivers/threads/src/v8-flags.ts",
     ],

@@ -19,7 +19,7 @@ export const noInternals = {
   create(context) {
     const check = (node, name) => {
       if (SOCKET_PARTS.has(name))
-        context.report({ node, message: "Use private parts of Node only in libs/drivers/net/src/node-internals.ts." });
+        context.report({ node, message: "Use private parts of Node only in node-internals.ts and zlib-internals.ts." });
       else if (name === "setFlagsFromString")
         context.report({ node, message: "Set flags of V8 only in libs/drivers/threads/src/v8-flags.ts." });
     };

@@ -1,7 +1,7 @@
-import { gunzipSync, gzipSync } from "node:zlib";
+import { constants, createGunzip, createGzip, gunzipSync, gzipSync } from "node:zlib";
 import { asBuffer } from "./bytes";
-import { CompressionError } from "./compression-error";
-import { inflate } from "./zlib-output";
+import { zlibDecompress, type ZlibDecompressor } from "./zlib-decompress";
+import { KeptContext } from "./zlib-internals";
 
 const MAGIC = 0x1f8b;
 /** The header and the trailer of a member. */
@@ -9,16 +9,23 @@ const FRAMING_BYTES = 18;
 /** Deflate expands no input by more than this factor. */
 const RATIO_MAX = 1032;
 
-export function gzip(bytes: Uint8Array, level?: number): Uint8Array {
-  return gzipSync(bytes, level === undefined ? {} : { level });
+const compressor = new KeptContext(createGzip, constants.Z_FINISH);
+
+export function gzip(bytes: Uint8Array, level: number = constants.Z_DEFAULT_COMPRESSION): Uint8Array {
+  const packed = level === constants.Z_DEFAULT_COMPRESSION ? compressor.compress(bytes) : undefined;
+  return packed ?? gzipSync(bytes, { level });
 }
 
+const decompressor: ZlibDecompressor = {
+  name: "gzip",
+  context: new KeptContext(createGunzip, constants.Z_FINISH),
+  rejectGarbageAfterEnd: false,
+  decompressSync: gunzipSync,
+  declaredSize,
+};
+
 export function gunzip(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  const declaredBytes = declaredSize(asBuffer(bytes));
-  if (declaredBytes > maxBytes) throw CompressionError.tooLarge("gzip", maxBytes);
-  // The trailer describes only the last of several members.
-  const expectedBytes = Math.max(declaredBytes, bytes.length);
-  return inflate("gzip", { expectedBytes, maxBytes }, (options) => gunzipSync(bytes, options));
+  return zlibDecompress(decompressor, asBuffer(bytes), maxBytes);
 }
 
 /** The size in the trailer of the last member, or 0 if the input does not end with a plausible one. Source: RFC 1952, ISIZE. */

@@ -1,26 +1,31 @@
-import { constants, zstdCompressSync, zstdDecompressSync } from "node:zlib";
+import { constants, createZstdCompress, createZstdDecompress, zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { asBuffer } from "./bytes";
-import { CompressionError } from "./compression-error";
-import { inflate } from "./zlib-output";
+import { zlibDecompress, type ZlibDecompressor } from "./zlib-decompress";
+import { KeptContext } from "./zlib-internals";
 
 const DEFAULT_LEVEL = 3;
 const FRAME_MAGIC = 0xfd2fb528;
 const FRAME_HEADER_BYTES_MAX = 18;
-/** Java's frames do not declare their size. Few batches expand by more than this, and unused memory is never touched. */
-const RATIO_EXPECTED = 32;
+
+const optionsOf = (level: number) => ({ params: { [constants.ZSTD_c_compressionLevel]: level } });
+const compressor = new KeptContext(() => createZstdCompress(optionsOf(DEFAULT_LEVEL)), constants.ZSTD_e_end);
 
 export function zstdCompress(bytes: Uint8Array, level = DEFAULT_LEVEL): Uint8Array {
-  return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } });
+  const packed = level === DEFAULT_LEVEL ? compressor.compress(bytes) : undefined;
+  return packed ?? zstdCompressSync(bytes, optionsOf(level));
 }
 
-/** Reads one or more frames, and passes over skippable ones. The output grows as it is decoded, whatever size a frame claims. */
+const decompressor: ZlibDecompressor = {
+  name: "zstd",
+  context: new KeptContext(() => createZstdDecompress({ rejectGarbageAfterEnd: true }), constants.ZSTD_e_end),
+  rejectGarbageAfterEnd: true,
+  decompressSync: zstdDecompressSync,
+  declaredSize,
+};
+
+/** Reads one or more frames, and passes over skippable ones. */
 export function zstdDecompress(bytes: Uint8Array, maxBytes: number): Uint8Array {
-  const declaredBytes = declaredSize(asBuffer(bytes));
-  if (declaredBytes > maxBytes) throw CompressionError.tooLarge("zstd", maxBytes);
-  const expectedBytes = declaredBytes >= bytes.length ? declaredBytes : bytes.length * RATIO_EXPECTED;
-  return inflate("zstd", { expectedBytes, maxBytes }, (options) =>
-    zstdDecompressSync(bytes, { ...options, rejectGarbageAfterEnd: true }),
-  );
+  return zlibDecompress(decompressor, asBuffer(bytes), maxBytes);
 }
 
 /** The content size in the header of the first frame, or 0 unless it has one of four or eight bytes. Source: RFC 8878, 3.1.1.1. */

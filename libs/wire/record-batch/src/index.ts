@@ -8,5 +8,6 @@ export * from "./patch-batch";
 export * from "./read-records";
 export * from "./rewrite-batch";
 export * from "./record-cursor";
+export * from "./skim-records";
 export * from "./validate-for-append";
 export { readInt32, readInt64, varintSize, writeInt32, writeInt64, writeVarint } from "./integers";

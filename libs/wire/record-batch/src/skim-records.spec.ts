@@ -1,5 +1,5 @@
 import * as fc from "fast-check";
-import { type AppendRules, buildBatch, computeBatchCrc, Layout, validateForAppend } from "./index";
+import { type AppendRules, buildBatch, computeBatchCrc, Layout, validateForAppend, validateSkimmed } from "./index";
 import { writeInt32 } from "./integers";
 import { skimRecords } from "./skim-records";
 
@@ -26,11 +26,12 @@ const anyRules: fc.Arbitrary<AppendRules> = fc.record({
 it("reads varints of up to four bytes, and leaves wider ones to the cursor", () => {
   const batchOf = (...deltas: number[]) =>
     buildBatch({ records: deltas.map((ms) => ({ key: null, value: new Uint8Array(9_000), timestamp: nowMs + ms })) });
-  expect(skimRecords(batchOf(0, -70, 2 ** 27 - 1), Layout.records, 3, false)).toEqual({
-    least: -70,
-    most: 2 ** 27 - 1,
+  expect(skimRecords(batchOf(0, -70, 2 ** 27 - 1), Layout.records, 3)).toMatchObject({
+    leastTimestampDelta: -70,
+    mostTimestampDelta: 2 ** 27 - 1,
+    hasAllKeys: false,
   });
-  expect(skimRecords(batchOf(0, 2 ** 27), Layout.records, 2, false)).toBeUndefined();
+  expect(skimRecords(batchOf(0, 2 ** 27), Layout.records, 2)).toBeUndefined();
 });
 
 it("changes no verdict, for whole batches and for damaged ones with a right CRC", async () => {
@@ -47,4 +48,32 @@ it("changes no verdict, for whole batches and for damaged ones with a right CRC"
     { numRuns: 3_000 },
   );
   expect(jest.mocked(skimRecords).mock.results.filter(({ value }) => value !== undefined).length).toBeGreaterThan(300);
+});
+
+it("gives a summary the verdict of the records, or none", async () => {
+  const maxBytes = fc.constantFrom(undefined, 70, 140);
+  const limits = fc.record({ maxDecompressedBytes: maxBytes, maxRecordBytes: maxBytes });
+  const batch = fc.tuple(fc.array(record, { minLength: 1, maxLength: 3 }), fc.constantFrom(undefined, 10, 20, 40, 64));
+  const decompress = (_codec: number, body: Uint8Array, max: number) => {
+    if (body.length > max) throw new Error("too large");
+    return body;
+  };
+  let accepted = 0;
+  await fc.assert(
+    fc.property(batch, fc.boolean(), anyRules, limits, ([records, damagedAt], fixesCrc, others, sizes) => {
+      const rules = { ...others, ...sizes };
+      const bytes = buildBatch({ records, codec: 1, compress: (_codec, plain) => plain });
+      if (damagedAt !== undefined) bytes[damagedAt]! ^= 1;
+      if (fixesCrc) writeInt32(bytes, Layout.crc, computeBatchCrc(bytes, 0, { sizeBytes: bytes.length }));
+      const summary = skimRecords(bytes, Layout.records, records.length);
+      const verdict = summary && validateSkimmed(bytes, rules, summary);
+      if (verdict === undefined) return;
+      if (verdict.ok) accepted++;
+      jest.mocked(skimRecords).mockReturnValueOnce(undefined);
+      expect(verdict).toEqual(validateForAppend(bytes, rules, decompress));
+      jest.mocked(skimRecords).mockReset().mockImplementation(jest.requireActual("./skim-records").skimRecords);
+    }),
+    { numRuns: 3_000 },
+  );
+  expect(accepted).toBeGreaterThan(50);
 });

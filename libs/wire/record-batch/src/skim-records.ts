@@ -1,7 +1,10 @@
-/** The smallest and the largest timestamp delta of a batch's records. */
-export interface DeltaRange {
-  readonly least: number;
-  readonly most: number;
+/** All that a topic's rules need to know about well-formed records, whatever those rules are. */
+export interface RecordsSummary {
+  /** The size of the records, without compression. */
+  readonly sizeBytes: number;
+  readonly leastTimestampDelta: number;
+  readonly mostTimestampDelta: number;
+  readonly hasAllKeys: boolean;
 }
 
 /**
@@ -18,16 +21,12 @@ let width = 0;
  * and no varint above four bytes. Returns undefined for any other batch. That is no error: `RecordCursor` must then examine it.
  * A batch of small records spends most of its time here, so the loop stores nothing, and checks bounds once per record.
  */
-export function skimRecords(
-  bytes: Uint8Array,
-  start: number,
-  count: number,
-  needsKeys: boolean,
-): DeltaRange | undefined {
+export function skimRecords(bytes: Uint8Array, start: number, count: number): RecordsSummary | undefined {
   const end = bytes.length;
   if (end >= TOO_WIDE) return undefined;
   let least = TOO_WIDE;
   let most = -TOO_WIDE;
+  let hasAllKeys = true;
   let at = start;
   for (let index = 0; index < count; index++) {
     const length = varintAt(bytes, at);
@@ -46,11 +45,12 @@ export function skimRecords(
     at += width;
     if (headerCount !== 0) at = endOfHeaders(bytes, at, headerCount);
     if (at !== recordEnd || recordEnd > end) return undefined;
-    if (needsKeys && keyLength < 0) return undefined;
+    if (keyLength < 0) hasAllKeys = false;
     if (timestampDelta < least) least = timestampDelta;
     if (timestampDelta > most) most = timestampDelta;
   }
-  return at === end ? { least, most } : undefined;
+  if (at !== end) return undefined;
+  return { sizeBytes: end - start, leastTimestampDelta: least, mostTimestampDelta: most, hasAllKeys };
 }
 
 /** Returns the position after `count` headers, or `TOO_WIDE` if they are malformed. */

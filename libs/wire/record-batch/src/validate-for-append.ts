@@ -14,9 +14,9 @@ import {
 } from "./batch-header";
 import { CorruptBatchError } from "./corrupt-batch-error";
 import { computeBatchCrc } from "./crc32c";
-import { cursorOf, type Decompress } from "./read-records";
+import { cursorOf, DEFAULT_MAX_DECOMPRESSED_BYTES, type Decompress } from "./read-records";
 import type { RecordCursor } from "./record-cursor";
-import { skimRecords } from "./skim-records";
+import { type RecordsSummary, skimRecords } from "./skim-records";
 
 /** The limits of a topic and a request. Times in milliseconds. */
 export interface AppendRules {
@@ -72,6 +72,26 @@ const RECORD_ERRORS_MAX = 100;
  * Source: ProduceRequest.validateRecords, UnifiedLog.analyzeAndValidateRecords, LogValidator (4.0); KIP-467, KIP-937.
  */
 export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompress?: Decompress): AppendVerdict {
+  const verdict = checkWithoutRecords(bytes, rules);
+  return verdict.ok ? checkContent(bytes, verdict.header, rules, decompress) : verdict;
+}
+
+/**
+ * Returns the verdict of `validateForAppend` for a compressed batch whose records the caller has skimmed, without decompressing
+ * it. Returns undefined if the records must be read, because one of them may break a rule.
+ */
+export function validateSkimmed(
+  bytes: Uint8Array,
+  rules: AppendRules,
+  summary: RecordsSummary,
+): AppendVerdict | undefined {
+  const { maxDecompressedBytes = DEFAULT_MAX_DECOMPRESSED_BYTES, maxRecordBytes = Infinity } = rules;
+  if (summary.sizeBytes > Math.min(maxDecompressedBytes, maxRecordBytes)) return undefined;
+  const verdict = checkWithoutRecords(bytes, rules);
+  return verdict.ok ? acceptSummary(summary, verdict.header, rules) : verdict;
+}
+
+function checkWithoutRecords(bytes: Uint8Array, rules: AppendRules): AppendVerdict {
   if (bytes.length <= Layout.magic)
     return refuse(KafkaError.INVALID_RECORD, "a partition's records must be one record batch");
   const magic = (bytes[Layout.magic]! << 24) >> 24;
@@ -117,7 +137,7 @@ export function validateForAppend(bytes: Uint8Array, rules: AppendRules, decompr
       `the batch is corrupt: its stored CRC is ${header.crc}, but the computed CRC is ${crc}`,
     );
   }
-  return checkHeader(header, rules) ?? checkContent(bytes, header, rules, decompress);
+  return checkHeader(header, rules) ?? { ok: true, header };
 }
 
 function checkHeader(header: BatchHeader, rules: AppendRules): AppendVerdict | undefined {
@@ -194,14 +214,19 @@ function acceptUsual(
   header: BatchHeader,
   rules: AppendRules,
 ): AppendVerdict | undefined {
-  const deltas = skimRecords(bytes, start, header.recordCount, rules.compacted);
-  if (deltas === undefined) return undefined;
+  const summary = skimRecords(bytes, start, header.recordCount);
+  return summary && acceptSummary(summary, header, rules);
+}
+
+function acceptSummary(summary: RecordsSummary, header: BatchHeader, rules: AppendRules): AppendVerdict | undefined {
+  if (rules.compacted && !summary.hasAllKeys) return undefined;
   if (rules.logAppendTime) return { ok: true, header };
   const { earliest, latest } = timeBounds(rules);
-  const oldest = header.baseTimestamp + deltas.least;
-  const newest = header.baseTimestamp + deltas.most;
+  const oldest = header.baseTimestamp + summary.leastTimestampDelta;
+  const newest = header.baseTimestamp + summary.mostTimestampDelta;
   const isInBounds = oldest >= Math.max(0, earliest) && newest <= Math.min(latest, Number.MAX_SAFE_INTEGER);
-  return isInBounds && newest === header.maxTimestamp ? { ok: true, header } : undefined;
+  if (!isInBounds) return undefined;
+  return newest === header.maxTimestamp ? { ok: true, header } : { ok: true, header, maxTimestamp: newest };
 }
 
 /** Checks each record, and names those that are rejected. */

@@ -11,12 +11,16 @@ import {
   isControl,
   Layout,
   LOG_OVERHEAD_BYTES,
+  type RecordCursor,
   type RecordSearch,
+  type RecordsSummary,
+  rewriteBatch,
   validateForAppend,
   type AppendRules,
   type AppendVerdict,
   type BatchHeader,
 } from "@moldau/record-batch";
+import { free } from "../bytes";
 import { compress, withDecompressor } from "../compression";
 import { CompressionError } from "../compression-error";
 
@@ -32,6 +36,8 @@ export interface AppendWork {
   /** The topic's own codec (`compression.type` other than `producer`), and its level. */
   codec?: number;
   level?: number;
+  /** What a gateway has found in the records of a compressed batch. */
+  summary?: RecordsSummary | undefined;
 }
 
 export type PreparedBatch =
@@ -47,6 +53,21 @@ export function prepareBatch(work: AppendWork): PreparedBatch {
 /** Throws a CompressionError or CorruptBatchError. */
 export function searchBatch(search: RecordSearch): FoundRecord | undefined {
   return withDecompressor((decompress) => findRecord(search, decompress));
+}
+
+/** Runs `rewriteBatch`, which copies the codec's output, and frees that output. */
+export function rewriteRecords(
+  records: RecordCursor,
+  stays: Uint8Array,
+  deleteHorizonMs: number | undefined,
+): Uint8Array {
+  let packed: Uint8Array | undefined;
+  const batch = rewriteBatch(records, stays, {
+    deleteHorizonMs,
+    compress: (codec, plain) => (packed = compress(codec, plain)),
+  });
+  if (packed) free(packed);
+  return batch;
 }
 
 function prepare({ bytes, rules, codec, level }: AppendWork, decompress: Decompress): PreparedBatch {

@@ -11,7 +11,7 @@ import {
   type RecordDraft,
 } from "@moldau/record-batch";
 import { compress, decompress } from "../index";
-import { findInBatch, prepareForAppend, unpack } from "./on-loop-or-worker";
+import { findInBatch, prepareForAppend, unpack, withUnpacked } from "./on-loop-or-worker";
 import type { AppendWork } from "./batch-work";
 
 const MB = 1024 * 1024;
@@ -101,8 +101,25 @@ describe.each(packed)("codec %i", (codec) => {
       offset: 2,
     });
     expect(await findInBatch({ bytes, timestamp: 10, startOffset: 0 })).toBeUndefined();
-    const bounded = Promise.resolve(findInBatch({ bytes, timestamp: 6, startOffset: 0, maxBytes: MB }));
+    const bounded = Promise.resolve(findInBatch({ bytes, timestamp: 6, startOffset: 0, maxBytes: 2 * MB }));
     await expect(bounded).rejects.toMatchObject({ code: KafkaError.MESSAGE_TOO_LARGE });
+  });
+
+  it("does not decompress a batch whose summary is within the rules, unless it changes the codec", async () => {
+    const bytes = buildBatch({ records: [{ value: null, timestamp: 5 }], codec, compress: (_, plain) => plain });
+    const summary = { sizeBytes: 7, leastTimestampDelta: 0, mostTimestampDelta: 0, hasAllKeys: false };
+    expect(await outcome({ bytes, rules, summary })).toBe("taken");
+    for (const work of [{ rules: { ...rules, compacted: true } }, { rules, codec: other }])
+      expect(await outcome({ bytes, summary, ...work })).toMatch(/cannot be decompressed/);
+  });
+
+  it.each([100_000, 2 * MB])("frees %i unpacked bytes only when their reader has ended", async (size) => {
+    const work = { codec, bytes: compress(codec, new Uint8Array(size)), maxBytes: size };
+    const [records, length] = await withUnpacked(work, async (view) => {
+      await new Promise(setImmediate);
+      return [view, view.length] as const;
+    });
+    expect([length, records.length]).toEqual([size, 0]);
   });
 
   it("decompresses megabytes in the worker", async () => {

@@ -9,36 +9,42 @@ import {
   readInt32,
   type RecordCursor,
   type RecordSearch,
-  rewriteBatch,
+  validateSkimmed,
 } from "@moldau/record-batch";
+import { free } from "../bytes";
 import { CompressionError } from "../compression-error";
-import { compress, decompress } from "../compression";
-import { prepareBatch, searchBatch, type AppendWork, type PreparedBatch } from "./batch-work";
+import { decompress } from "../compression";
+import { prepareBatch, rewriteRecords, searchBatch, type AppendWork, type PreparedBatch } from "./batch-work";
 import { inWorker } from "./batch-worker";
 
 /**
  * The most decompressed data that the event loop processes at a time: a few milliseconds' work. Clients choose the size of
- * batches, and a small one may decompress to megabytes, so whatever exceeds this goes to the worker.
+ * batches, and a small one may decompress to megabytes, so whatever exceeds this goes to the worker. librdkafka's batches have
+ * up to 1,000,000 bytes by default.
  */
-const LOOP_BYTES = 512 * 1024;
-/** Replaces `LOOP_BYTES` for codecs that search long for matches: some compress 1 MB per second. */
+const LOOP_BYTES = 1024 * 1024;
+/** These replace `LOOP_BYTES` for compressing. Some levels search long for matches, and compress 1 MB per second. */
+const LOOP_BYTES_COMPRESSED = 512 * 1024;
 const LOOP_BYTES_SLOW = 16 * 1024;
 /** Reading this many records takes about 5 ms. */
 const LOOP_RECORDS = 100_000;
 
 /** Runs `prepareBatch`: synchronously for a small batch, and otherwise in the worker. */
 export function prepareForAppend(work: AppendWork): PreparedBatch | Promise<PreparedBatch> {
-  const { bytes, rules, codec, level } = work;
+  const { bytes, rules, codec, level, summary } = work;
   // A batch that exceeds the topic's limit, or is too short to be one, is rejected without decompressing it.
   if (bytes.length > rules.maxMessageBytes || bytes.length < HEADER_BYTES) return prepareBatch(work);
   // The codec is in the low byte of the int16 attributes.
   const from = compressionCodec(bytes[Layout.attributes + 1]!);
   const repacks = codec !== undefined && codec !== from;
-  const loopBytes = repacks && isSlow(codec, level) ? LOOP_BYTES_SLOW : LOOP_BYTES;
+  const loopBytes = repacks ? compressedOnLoop(codec, level) : LOOP_BYTES;
   if (from === Codec.none) {
     const isSmall = recordCount(bytes) <= LOOP_RECORDS && (!repacks || bytes.length <= loopBytes);
     return isSmall ? prepareBatch(work) : prepareInWorker(work);
   }
+  const verdict = summary && !repacks ? validateSkimmed(bytes, rules, summary) : undefined;
+  if (verdict)
+    return verdict.ok ? { ok: true, header: verdict.header, maxTimestamp: verdict.maxTimestamp, bytes } : verdict;
   const maxBytes = rules.maxDecompressedBytes ?? DEFAULT_MAX_DECOMPRESSED_BYTES;
   if (bytes.length > loopBytes) return prepareInWorker(work);
   // The decompressed size is unknown, so the loop tries with a low limit. If only that limit was exceeded, the worker repeats
@@ -76,6 +82,21 @@ export function unpack(codec: number, bytes: Uint8Array, maxBytes: number): Uint
   );
 }
 
+/** Gives `read` the result of `unpack`, and frees it when `read` has ended. `read` must keep no view of it. The codec is not 0. */
+export function withUnpacked<T>(
+  { codec, bytes, maxBytes }: { codec: number; bytes: Uint8Array; maxBytes: number },
+  read: (records: Uint8Array) => T | Promise<T>,
+): T | Promise<T> {
+  const readAndFree = (records: Uint8Array): T | Promise<T> => {
+    const result = read(records);
+    if (result instanceof Promise) return result.finally(() => free(records));
+    free(records);
+    return result;
+  };
+  const records = unpack(codec, bytes, maxBytes);
+  return records instanceof Promise ? records.then(readAndFree) : readAndFree(records);
+}
+
 /**
  * Runs `rewriteBatch`, which keeps the records that `stays` marks, for compaction. It runs synchronously for a small batch, and
  * otherwise in the worker. The cursor must not be used afterwards.
@@ -87,9 +108,10 @@ export function rewrite(
 ): Uint8Array | Promise<Uint8Array> {
   const { header, bytes } = records;
   // Uncompressed records lie in their batch, which is no larger than a message.
-  const isSmall = compressionCodec(header.attributes) === Codec.none || bytes.length <= LOOP_BYTES;
-  if (isSmall) return rewriteBatch(records, stays, { compress, deleteHorizonMs });
-  const isOwned = bytes.byteLength === bytes.buffer.byteLength;
+  const isSmall = compressionCodec(header.attributes) === Codec.none || bytes.length <= LOOP_BYTES_COMPRESSED;
+  if (isSmall) return rewriteRecords(records, stays, deleteHorizonMs);
+  // Only the worker's results are no Buffers.
+  const isOwned = !Buffer.isBuffer(bytes) && bytes.byteLength === bytes.buffer.byteLength;
   return inWorker({ kind: "rewrite", header, bytes, stays, deleteHorizonMs }, isOwned) as Promise<Uint8Array>;
 }
 
@@ -112,6 +134,10 @@ function smallFirst<T>(
 
 function recordCount(bytes: Uint8Array): number {
   return readInt32(bytes, Layout.recordCount);
+}
+
+function compressedOnLoop(codec: number, level: number | undefined): number {
+  return isSlow(codec, level) ? LOOP_BYTES_SLOW : LOOP_BYTES_COMPRESSED;
 }
 
 /** Whether the level is slower than the codec's default. For LZ4, that is every level except 9. */

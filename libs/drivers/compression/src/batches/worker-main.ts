@@ -1,8 +1,8 @@
 import { setPriority } from "node:os";
 import { parentPort } from "node:worker_threads";
-import { type BatchHeader, RecordCursor, type RecordSearch, rewriteBatch } from "@moldau/record-batch";
-import { compress, decompress } from "../compression";
-import { prepareBatch, refusalOf, searchBatch, type AppendWork } from "./batch-work";
+import { type BatchHeader, RecordCursor, type RecordSearch } from "@moldau/record-batch";
+import { withDecompressor } from "../compression";
+import { prepareBatch, refusalOf, rewriteRecords, searchBatch, type AppendWork } from "./batch-work";
 
 /** The main program of the worker thread. It is bundled into `worker-source.ts`; other files import only its types. */
 export type Work =
@@ -34,11 +34,11 @@ function doWork(work: Work): Done {
     case "rewrite": {
       const { header, bytes: inside, stays, deleteHorizonMs } = work;
       const records = new RecordCursor(header, inside, 0, inside.length);
-      const bytes = movable(rewriteBatch(records, stays, { compress, deleteHorizonMs }));
+      const bytes = movable(rewriteRecords(records, stays, deleteHorizonMs));
       return { result: bytes, moved: bytes };
     }
     case "unpack": {
-      const bytes = movable(decompress(work.codec, work.bytes, work.maxBytes));
+      const bytes = withDecompressor((decompress) => new Uint8Array(decompress(work.codec, work.bytes, work.maxBytes)));
       return { result: bytes, moved: bytes };
     }
   }

@@ -2,7 +2,7 @@
 // invalid record leads to a refusal of the whole batch. If the topic has a dead-letter topic, the findings also contain a
 // diversion, with which the invalid records can be written there instead.
 import { KafkaError } from "@moldau/base";
-import { CompressionError, decompress, refusalOf } from "@moldau/compression";
+import { CompressionError, refusalOf, withDecompressor } from "@moldau/compression";
 import { CorruptBatchError, cursorOf, isTransactional, type RecordCursor } from "@moldau/record-batch";
 import { type BatchToCheck, type Findings, type Refusal, withRemark } from "../messages";
 import { DeadLetters } from "./dead-letters";
@@ -16,8 +16,10 @@ const RECORD_ERRORS_MAX = 100;
 export function checkBatch(batch: BatchToCheck, schemas: KnownSchemas): Findings | undefined {
   const { buffer, byteOffset, length } = batch.bytes;
   try {
-    const options = { decompress, maxBytes: batch.decompressedBytesMax };
-    return checkRecords(cursorOf(Buffer.from(buffer, byteOffset, length), 0, options), batch, schemas);
+    return withDecompressor((decompress) => {
+      const options = { decompress, maxBytes: batch.decompressedBytesMax };
+      return checkRecords(cursorOf(Buffer.from(buffer, byteOffset, length), 0, options), batch, schemas);
+    });
   } catch (error) {
     if (!(error instanceof CorruptBatchError || error instanceof CompressionError)) throw error;
     return { refusal: { recordErrors: [], ...refusalOf(error) }, missesSchema: false };

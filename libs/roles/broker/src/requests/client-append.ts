@@ -26,7 +26,7 @@ export interface AppendOwner {
  * One partition of an Append request. It passes these steps, usually all in the call of `begin`:
  * 1. The partition is open, and this broker knows the caller's metadata.
  * 2. The partition's earlier appends have been written or rejected.
- * 3. The batch is validated, and recompressed if the topic sets a codec.
+ * 3. The batch is validated, and recompressed if the topic sets a codec. A gateway's summary usually spares the decompression.
  * 4. If the topic deduplicates jobs, the ids of the batch and of the recent records are read.
  * 5. A transactional batch is verified with its coordinator.
  * 6. The ids are compared, and `BatchAppend.write` follows.
@@ -91,7 +91,8 @@ export class ClientAppend extends BatchAppend {
     if (rejection) return this.reject(rejection);
     const { codec, compressionLevel: level, schemaRules } = hosted.settings;
     this.validateMs = core.clock.monotonicMs();
-    const work = { bytes: this.#asked.records, rules: rulesOf(hosted, request, nowMs), codec, level };
+    const { records: bytes, summary } = this.#asked;
+    const work = { bytes, rules: rulesOf(hosted, request, nowMs), codec, level, summary };
     const prepared =
       schemaRules && !request.internal ? core.schemas.prepare(hosted, work, schemaRules) : prepareForAppend(work);
     if (hosted.settings.deduplicationMs > 0 && !request.internal)

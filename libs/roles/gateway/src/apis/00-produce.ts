@@ -18,6 +18,7 @@ import { AclOperation } from "@moldau/security";
 import type { Gateway } from "../gateway";
 import { BatchSampler } from "../pipeline/batch-sampler";
 import { type ResponseFrame, encodeResponse, type Call, decode, nodeEndpoints } from "../requests/call";
+import { examineBatches, type ProducedBatch } from "../requests/examine-batches";
 import { noteFailure } from "../requests/request-trace";
 import { mayUse, TOPIC_DENIED, TRANSACTIONAL_ID } from "../requests/authorization";
 import { givesTopicIds } from "../requests/visible-error";
@@ -25,6 +26,7 @@ import { AppendOrder } from "../routing/append-order";
 import { type Delivery, type PartitionAppend, PartitionAppends } from "../routing/partition-appends";
 import { type LeaderRoute, routeToLeader } from "../routing/routes";
 import { waitForMirror } from "../requests/waits";
+import type { ContextSearch } from "../traces/context-search";
 
 /** From this version on, the response names the new leader and its endpoint. */
 const LEADER_HINT_VERSION = 10;
@@ -41,9 +43,7 @@ type PartitionResponse = ReturnType<typeof partitionResponse>;
  * One partition of the request. The figures for `countProduced` are noted during routing, while their memory is in the
  * processor's cache.
  */
-interface Item extends PartitionAppend {
-  /** Undefined if the topic does not exist. */
-  readonly topic: string | undefined;
+interface Item extends PartitionAppend, ProducedBatch {
   readonly sizeBytes: number;
 }
 
@@ -57,7 +57,7 @@ class ProduceCall implements Delivery<ResponseFrame> {
   readonly #request: ProduceRequest;
   readonly #order: AppendOrder;
   readonly #bandwidthThrottleMs: number;
-  readonly #sampled: ReturnType<Gateway["producerTraces"]["joinTraces"]>;
+  readonly #search: ContextSearch | undefined;
   readonly #isUnauthorized: boolean;
 
   constructor(
@@ -67,7 +67,7 @@ class ProduceCall implements Delivery<ResponseFrame> {
     const request = (this.#request = decode(call, readProduceRequest));
     this.#order = call.client.appendOrder ??= new AppendOrder();
     this.#bandwidthThrottleMs = gateway.quotas.countProduce(call);
-    this.#sampled = gateway.producerTraces.joinTraces(call, request);
+    this.#search = gateway.producerTraces.searchOf(call);
     this.#isUnauthorized = isUnauthorizedTransaction(call, gateway, request);
   }
 
@@ -79,40 +79,29 @@ class ProduceCall implements Delivery<ResponseFrame> {
     // A request with more than `TURN_PARTS` topics and partitions would block the event loop, so it is served in several
     // iterations.
     if (parts > TURN_PARTS || call.client.routing !== undefined || gateway.mirrors.holdOf(request) !== undefined)
-      return this.#serveInTurns();
+      return this.#deliverAfter(() => this.#routeInTurns());
     const { image } = gateway;
     this.#order.beginRequest();
     for (const topic of request.topicData) {
       const error = this.#topicError(image, topic);
       for (const partition of topic.partitionData) this.#route(image, topic, partition, error);
     }
-    return this.#deliver();
+    const examining = examineBatches(this.items, this.#search, gateway.clock);
+    return examining === undefined ? this.#deliver() : this.#deliverAfter(() => examining);
   }
 
   /**
-   * Serves a request that is split over several event-loop iterations, or is held for a mirror's promotion. The connection's next
-   * requests wait until this request's records are forwarded, to keep their order.
+   * Serves a request that is split over several event-loop iterations, has a large batch, or is held for a mirror's promotion. The
+   * connection's next requests wait until this request's records are forwarded, to keep their order.
    */
-  async #serveInTurns(): Promise<ResponseFrame> {
-    const { call, gateway } = this;
-    const { client } = call;
+  async #deliverAfter(prepare: () => Promise<void>): Promise<ResponseFrame> {
+    const { client } = this.call;
     const earlier = client.routing;
     const { promise: routing, resolve: endRouting } = Promise.withResolvers<void>();
     client.routing = routing;
     try {
       if (earlier !== undefined) await earlier;
-      const held = gateway.mirrors.holdOf(this.#request);
-      if (held !== undefined) await waitForMirror(call, gateway.context, held);
-      const { image } = gateway;
-      const turn = new LoopTurn(gateway.clock);
-      this.#order.beginRequest();
-      for (const topic of this.#request.topicData) {
-        const error = this.#topicError(image, topic);
-        for (const partition of topic.partitionData) {
-          if (turn.isOver()) await turn.next();
-          this.#route(image, topic, partition, error);
-        }
-      }
+      await prepare();
       return this.#deliver();
     } finally {
       if (client.routing === routing) client.routing = undefined;
@@ -120,7 +109,25 @@ class ProduceCall implements Delivery<ResponseFrame> {
     }
   }
 
+  async #routeInTurns(): Promise<void> {
+    const { call, gateway } = this;
+    const held = gateway.mirrors.holdOf(this.#request);
+    if (held !== undefined) await waitForMirror(call, gateway.context, held);
+    const { image } = gateway;
+    const turn = new LoopTurn(gateway.clock);
+    this.#order.beginRequest();
+    for (const topic of this.#request.topicData) {
+      const error = this.#topicError(image, topic);
+      for (const partition of topic.partitionData) {
+        if (turn.isOver()) await turn.next();
+        this.#route(image, topic, partition, error);
+      }
+    }
+    await examineBatches(this.items, this.#search, gateway.clock);
+  }
+
   #deliver(): Promise<ResponseFrame> {
+    if (this.#search) this.gateway.producerTraces.joinTraces(this.call, this.items);
     return new PartitionAppends(this.call, this.gateway, this.#request, this.#order, this).deliver();
   }
 
@@ -150,7 +157,6 @@ class ProduceCall implements Delivery<ResponseFrame> {
       acks === 0 ? undefined : this.#order.enter(byId ? topicId : name, index, bytes, leaderChecksStart);
     const exists = byId || route.error === undefined || image.topicsByName.has(name);
     const item = newItem(route, exists ? this.#nameOf(image, topic) : undefined, index, bytes, sequenced, topicError);
-    if (this.#sampled?.has(bytes)) item.append.sampled = { records: this.#sampled.get(bytes)! };
     this.items.push(item);
   }
 
@@ -245,6 +251,9 @@ function newItem(
     topic,
     recordCount: claimedRecordCount(records),
     sizeBytes: records.length,
+    isDenied: topicError !== undefined,
+    contexts: undefined,
+    isTooLarge: false,
   };
 }
 

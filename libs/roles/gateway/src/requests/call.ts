@@ -24,7 +24,6 @@ import type { FetchingClient } from "../subscriptions/fetching-client";
 import type { TenantTraffic } from "../tenants/tenant-traffic";
 import type { TenantMapping, TenantUser } from "../tenants/tenant-user";
 import type { Fetcher } from "../traces/fetcher";
-import type { TopicWriter } from "../traces/inspection-budget";
 import { type Channel, CloseConnection } from "./channel";
 import type { Hops } from "./hop";
 import { remedy } from "./request-budgets";
@@ -132,11 +131,9 @@ export interface ClientInformation extends TrackedConnection {
   redirectedUntilMs?: number;
   /** Keeps the connection's batches in order; undefined until its first Produce request. */
   appendOrder?: AppendOrder;
-  /** Set while a Produce request is routed over several event-loop iterations. Resolves when the latest one has been sent on. */
+  /** Set while a Produce request is routed or examined over several event-loop iterations. Resolves when the latest one has been sent on. */
   routing?: Promise<void> | undefined;
   sampler?: BatchSampler;
-  /** The writer of each topic, for the search for trace contexts. */
-  writers?: Map<string, TopicWriter>;
   /** Set by its first Fetch request, to identify the group of its deliveries. */
   fetcher?: Fetcher;
   /** Set by its first Fetch request. */

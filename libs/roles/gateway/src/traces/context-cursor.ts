@@ -17,8 +17,6 @@ const HEADERS_MAX = 64;
 export class ContextCursor {
   /** Where the value of the current record's `traceparent` begins in `bytes`; -1 if it has none. */
   contextAt = -1;
-  /** The work so far. Unit: records that have the layout of the one before, which take a few nanoseconds. */
-  cost = 0;
   private at = 0;
   /** How far from the end of its record the last context began. */
   private distance = 0;
@@ -29,10 +27,6 @@ export class ContextCursor {
     private recordEnd: number,
     private readonly end: number,
   ) {}
-
-  get hasMore(): boolean {
-    return this.recordEnd < this.end;
-  }
 
   /** Moves to the next record; false if there is none. */
   next(): boolean {
@@ -45,7 +39,6 @@ export class ContextCursor {
       return false;
     }
     this.recordEnd = recordEnd;
-    this.cost++;
     // A producer usually gives all records the same headers, so the context is as far from the end as before.
     const expected = recordEnd - this.distance;
     if (this.distance > 0 && this.distance < length && this.looksLikeContext(expected)) this.contextAt = expected;
@@ -75,10 +68,8 @@ export class ContextCursor {
     this.skipField();
     this.skipField();
     const headerCount = this.varint();
-    this.cost += 2;
     if (headerCount > HEADERS_MAX) return -1;
     for (let i = 0; i < headerCount && this.at < recordEnd; i++) {
-      this.cost += 2;
       const keyLength = this.skipField();
       const keyStart = this.at - keyLength;
       const valueLength = this.skipField();

@@ -87,13 +87,16 @@ it.each(Object.entries(Codec))(
   },
 );
 
-it("finds a rare context in the uncompressed batches of a busy producer", async () => {
-  const { produce, tracesOf, clock } = start();
-  const untraced = batchOf(Array<string>(1_000).fill(""));
-  for (; clock.nowMs < 30_000; clock.nowMs += 50) await produce(untraced);
-  await produce(batchOf(["", context(1)]));
-  expect(tracesOf("kafka.Produce")).toEqual([traceIdOf(1)]);
-});
+it.each([Codec.none, Codec.gzip])(
+  "finds a rare context in the batches of a busy producer, with codec %i",
+  async (codec) => {
+    const { produce, tracesOf } = start();
+    const untraced = batchOf(Array<string>(1_000).fill(""), codec);
+    for (let i = 0; i < 300; i++) await produce(untraced);
+    await produce(batchOf(["", context(1)], codec));
+    expect(tracesOf("kafka.Produce")).toEqual([traceIdOf(1)]);
+  },
+);
 
 it("limits the rate of traces, and counts the requests beyond the limit", async () => {
   const { produce, tracesOf, limited, clock } = start({ parentsPerSecond: 1 });

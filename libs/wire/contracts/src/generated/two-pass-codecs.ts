@@ -1,6 +1,6 @@
 // Generated from proto/ by tools/generate/contracts/generate.ts. Do not edit.
 import type { EmbeddedSizes, TwoPasses } from "../codec";
-import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, FollowedPartition, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
+import type { AbortedTransaction, AppendPartition, AppendReply, AppendRequest, AppendResult, FollowedPartition, NewRecords, PartitionUpdate, ReadPartition, ReadReply, ReadRequest, ReadResult, RecordError, RecordsSummary, ServedRecords, SubscribeReply, SubscribeRequest, SubscribedPartition, UnsubscribedPartition } from "./moldau/v1/broker";
 import type { Confinement, Frame, KafkaAnswer, KafkaCall, Kernel, Parcel, Phases, SampledRecord, SampledRecords, Verification } from "./moldau/v1/common";
 import type { FollowerReport, JoinedPartition, LeaderPush, PartitionProgress, PushedPartition } from "./moldau/v1/replication";
 import type { AcquiredRange, ReclaimedJob, ShareAcknowledgement, SharePartitionRequest, ShareReply, ShareRequest, ShareResult } from "./moldau/v1/share";
@@ -79,6 +79,7 @@ function sizeAppendPartition(message: AppendPartition, sizes: EmbeddedSizes): nu
     bytesFieldSize(message.records) +
     numberFieldSize(message.claimOffset) +
     optionalFieldSize(message.expectedEndOffset);
+  if (message.summary !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeRecordsSummary(message.summary)));
   if (message.sampled !== undefined) size += delimitedSize(sizes.set(sizes.reserve(), sizeSampledRecords(message.sampled, sizes)));
   return size;
 }
@@ -91,6 +92,11 @@ function writeAppendPartition(message: AppendPartition, target: Buffer, position
   position = writeBytesField(target, position, 0x2a, message.records);
   position = writeNumberField(target, position, 0x30, message.claimOffset);
   position = writeOptionalField(target, position, 0x38, message.expectedEndOffset);
+  if (message.summary !== undefined) {
+    position = writeVarint(target, position, 0x42);
+    position = writeVarint(target, position, sizes.next());
+    position = writeRecordsSummary(message.summary, target, position);
+  }
   if (message.sampled !== undefined) {
     position = writeVarint(target, position, 0x7a);
     position = writeVarint(target, position, sizes.next());
@@ -108,6 +114,7 @@ function readAppendPartition(reader: WireReader): AppendPartition {
     records: NO_BYTES,
     claimOffset: 0,
     expectedEndOffset: undefined,
+    summary: undefined,
     sampled: undefined,
   };
   for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
@@ -118,11 +125,48 @@ function readAppendPartition(reader: WireReader): AppendPartition {
     else if (tag === 0x2a) message.records = reader.view();
     else if (tag === 0x30) message.claimOffset = reader.int64();
     else if (tag === 0x38) message.expectedEndOffset = reader.int64();
+    else if (tag === 0x42) {
+      const outer = reader.enter();
+      message.summary = readRecordsSummary(reader);
+      reader.leave(outer);
+    }
     else if (tag === 0x7a) {
       const outer = reader.enter();
       message.sampled = readSampledRecords(reader);
       reader.leave(outer);
     }
+    else reader.skip(tag);
+  }
+  return message;
+}
+
+function sizeRecordsSummary(message: RecordsSummary): number {
+  return numberFieldSize(message.sizeBytes) +
+    numberFieldSize(message.leastTimestampDelta) +
+    numberFieldSize(message.mostTimestampDelta) +
+    numberFieldSize(message.hasAllKeys ? 1 : 0);
+}
+
+function writeRecordsSummary(message: RecordsSummary, target: Buffer, position: number): number {
+  position = writeNumberField(target, position, 0x08, message.sizeBytes);
+  position = writeNumberField(target, position, 0x10, message.leastTimestampDelta);
+  position = writeNumberField(target, position, 0x18, message.mostTimestampDelta);
+  position = writeNumberField(target, position, 0x20, message.hasAllKeys ? 1 : 0);
+  return position;
+}
+
+function readRecordsSummary(reader: WireReader): RecordsSummary {
+  const message: RecordsSummary = {
+    sizeBytes: 0,
+    leastTimestampDelta: 0,
+    mostTimestampDelta: 0,
+    hasAllKeys: false,
+  };
+  for (let tag = reader.tag(); tag !== 0; tag = reader.tag()) {
+    if (tag === 0x08) message.sizeBytes = reader.int32();
+    else if (tag === 0x10) message.leastTimestampDelta = reader.int32();
+    else if (tag === 0x18) message.mostTimestampDelta = reader.int32();
+    else if (tag === 0x20) message.hasAllKeys = reader.bool();
     else reader.skip(tag);
   }
   return message;

@@ -60,8 +60,21 @@ export interface AppendPartition {
    */
   claimOffset: number;
   /** For AppendMirrored: the log end offset from which the records were fetched. Any other one rejects them. */
-  expectedEndOffset?: number | undefined;
+  expectedEndOffset?:
+    | number
+    | undefined;
+  /** Set by a gateway that has decompressed the batch and found its records well-formed. Without it, the broker reads them. */
+  summary?: RecordsSummary | undefined;
   sampled?: SampledRecords | undefined;
+}
+
+/** All that a topic's rules need to know about the records of a batch. */
+export interface RecordsSummary {
+  /** Without compression. */
+  sizeBytes: number;
+  leastTimestampDelta: number;
+  mostTimestampDelta: number;
+  hasAllKeys: boolean;
 }
 
 export interface AppendReply {
@@ -887,6 +900,7 @@ function createBaseAppendPartition(): AppendPartition {
     records: new Uint8Array(0),
     claimOffset: 0,
     expectedEndOffset: undefined,
+    summary: undefined,
     sampled: undefined,
   };
 }
@@ -913,6 +927,9 @@ export const AppendPartition: MessageFns<AppendPartition> = {
     }
     if (message.expectedEndOffset !== undefined) {
       writer.uint32(56).int64(message.expectedEndOffset);
+    }
+    if (message.summary !== undefined) {
+      RecordsSummary.encode(message.summary, writer.uint32(66).fork()).join();
     }
     if (message.sampled !== undefined) {
       SampledRecords.encode(message.sampled, writer.uint32(122).fork()).join();
@@ -989,12 +1006,99 @@ export const AppendPartition: MessageFns<AppendPartition> = {
             message.expectedEndOffset = longToNumber(reader.int64());
             continue;
           }
+          case 8: {
+            if (tag !== 66) {
+              break;
+            }
+
+            message.summary = RecordsSummary.decode(reader, reader.uint32());
+            continue;
+          }
           case 15: {
             if (tag !== 122) {
               break;
             }
 
             message.sampled = SampledRecords.decode(reader, reader.uint32());
+            continue;
+          }
+        }
+        if ((tag & 7) === 4 || tag === 0) {
+          break;
+        }
+        reader.skip(tag & 7);
+      }
+      return message;
+    } finally {
+      (reader as any).__tsProtoDecodeDepth = previousRecursionDepth;
+    }
+  },
+};
+
+function createBaseRecordsSummary(): RecordsSummary {
+  return { sizeBytes: 0, leastTimestampDelta: 0, mostTimestampDelta: 0, hasAllKeys: false };
+}
+
+export const RecordsSummary: MessageFns<RecordsSummary> = {
+  encode(message: RecordsSummary, writer: BinaryWriter = new BinaryWriter()): BinaryWriter {
+    if (message.sizeBytes !== 0) {
+      writer.uint32(8).int32(message.sizeBytes);
+    }
+    if (message.leastTimestampDelta !== 0) {
+      writer.uint32(16).int32(message.leastTimestampDelta);
+    }
+    if (message.mostTimestampDelta !== 0) {
+      writer.uint32(24).int32(message.mostTimestampDelta);
+    }
+    if (message.hasAllKeys !== false) {
+      writer.uint32(32).bool(message.hasAllKeys);
+    }
+    return writer;
+  },
+
+  decode(input: BinaryReader | Uint8Array, length?: number): RecordsSummary {
+    const reader = input instanceof BinaryReader ? input : new BinaryReader(input);
+    const previousRecursionDepth = (reader as any).__tsProtoDecodeDepth ?? 0;
+    if (previousRecursionDepth >= 100) {
+      throw new globalThis.Error("protobuf decode recursion limit exceeded");
+    }
+    (reader as any).__tsProtoDecodeDepth = previousRecursionDepth + 1;
+    try {
+      const end = length === undefined ? reader.len : reader.pos + length;
+      const message = createBaseRecordsSummary();
+      while (reader.pos < end) {
+        const tag = reader.uint32();
+        switch (tag >>> 3) {
+          case 1: {
+            if (tag !== 8) {
+              break;
+            }
+
+            message.sizeBytes = reader.int32();
+            continue;
+          }
+          case 2: {
+            if (tag !== 16) {
+              break;
+            }
+
+            message.leastTimestampDelta = reader.int32();
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.mostTimestampDelta = reader.int32();
+            continue;
+          }
+          case 4: {
+            if (tag !== 32) {
+              break;
+            }
+
+            message.hasAllKeys = reader.bool();
             continue;
           }
         }
