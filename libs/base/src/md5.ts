@@ -1,7 +1,4 @@
-/**
- * MD5 of short keys: 0.2 µs for 20 bytes, where `crypto.createHash` takes 1.4 µs and `crypto.hash` 0.9 µs. Compaction hashes
- * every key. Source: RFC 1321.
- */
+/** MD5 for cores, which cannot use `node:crypto`. Source: RFC 1321. */
 
 const SHIFTS = Int32Array.of(7, 12, 17, 22, 5, 9, 14, 20, 4, 11, 16, 23, 6, 10, 15, 21);
 const SINES = Int32Array.from({ length: 64 }, (_, i) => Math.floor(Math.abs(Math.sin(i + 1)) * 2 ** 32) | 0);

@@ -6,8 +6,8 @@ export function batchCodecs(codecs: { compress?: Compress; decompress?: Decompre
   const { compress, decompress } = codecs;
   return {
     findInBatch: (search) => findRecord(search, decompress),
-    unpack: (codec, bytes, maxBytes) => {
-      if (decompress) return decompress(codec, bytes, maxBytes);
+    withUnpacked: ({ codec, bytes, maxBytes }, read) => {
+      if (decompress) return read(decompress(codec, bytes, maxBytes));
       throw new CorruptBatchError(`the batch is compressed (codec ${codec}) and no decompressor was given`);
     },
     rewrite: (records, stays, deleteHorizonMs) => rewriteBatch(records, stays, { compress, deleteHorizonMs }),

@@ -71,8 +71,11 @@ export type StoreEvent =
 export interface BatchCodecs {
   /** `findRecord` of `record-batch`, for searches by timestamp. */
   findInBatch(search: RecordSearch): FoundRecord | undefined | Promise<FoundRecord | undefined>;
-  /** Decompresses a batch, up to `maxBytes`, for compaction. */
-  unpack(codec: number, bytes: Uint8Array, maxBytes: number): Uint8Array | Promise<Uint8Array>;
+  /** Decompresses a batch, up to `maxBytes`, for compaction. The records are valid until `read` has ended. */
+  withUnpacked<T>(
+    packed: { codec: number; bytes: Uint8Array; maxBytes: number },
+    read: (records: Uint8Array) => T | Promise<T>,
+  ): T | Promise<T>;
   /** `rewriteBatch` of `record-batch`: a batch with the records that compaction keeps. */
   rewrite(
     records: RecordCursor,

@@ -104,7 +104,7 @@ export function filterBatch(
     if (count === header.recordCount && !hasTombstones) return { kept: "asItIs", recordsKept: count, aborted };
   }
 
-  return whenDone(context.opener.open(bytes, at, header), (records) => {
+  return context.opener.open(bytes, at, header, (records) => {
     const stays = new Uint8Array(header.recordCount);
     let recordsKept = 0;
     let hasTombstones = false;
@@ -158,13 +158,15 @@ export function collectKeys(
   };
   if (isControl(header.attributes)) transactions.onControl(header, controlKindOf(bytes, at, header));
   else if (!transactions.onData(header)) {
-    return whenDone(opener.open(bytes, at, header), (records) => {
+    return opener.open(bytes, at, header, (records) => {
       const collect = (): boolean => {
         const { offset, keyLength } = records;
         if (keyLength < 0 || offset < from) return true;
         if (keys.isFull) return false;
-        newest.remove(keys.put(records.bytes, records.keyStart, keyLength, offset));
+        // A compressed batch that was stored without validation may have any offset deltas, so an offset does not identify its record.
+        if (offset <= keys.latestOffset || offset > lastOffset) newest.abandon();
         newest.add(offset, records.valueLength < 0);
+        keys.put(records.bytes, records.keyStart, keyLength, offset);
         return true;
       };
       return whenDone(opener.each(records, collect), finishBatch);

@@ -26,14 +26,22 @@ export class BatchOpener {
     this.#pace = pace;
   }
 
-  /** Throws, or rejects, if the batch cannot be read or exceeds the limits in the topic's configuration. */
-  open(bytes: Uint8Array, at: number, header: BatchHeader): RecordCursor | Promise<RecordCursor> {
+  /**
+   * Gives `read` the records, which are valid until it has ended. Throws, or rejects, if the batch cannot be read or exceeds the limits in
+   * the topic's configuration.
+   */
+  open<T>(
+    bytes: Uint8Array,
+    at: number,
+    header: BatchHeader,
+    read: (records: RecordCursor) => T | Promise<T>,
+  ): T | Promise<T> {
     const codec = compressionCodec(header.attributes);
     const body = bytes.subarray(at + HEADER_BYTES, at + header.sizeBytes);
-    if (codec === Codec.none || body.length === 0) return cursorOf(bytes, at, {}, header);
+    if (codec === Codec.none || body.length === 0) return read(cursorOf(bytes, at, {}, header));
     const { maxRecordBytes, maxBatchInsideBytes = DEFAULT_MAX_DECOMPRESSED_BYTES } = this.#config;
-    return whenDone(this.batches.unpack(codec, body, maxBatchInsideBytes), (inside) =>
-      cursorOf(bytes, at, { decompress: () => inside, maxRecordBytes }, header),
+    return this.batches.withUnpacked({ codec, bytes: body, maxBytes: maxBatchInsideBytes }, (inside) =>
+      read(cursorOf(bytes, at, { decompress: () => inside, maxRecordBytes }, header)),
     );
   }
 

@@ -35,6 +35,19 @@ it("keeps the newest record of each key at its offset", async () => {
   await store.close();
 });
 
+it("keeps the records of an unvalidated batch that gives them all one offset", async () => {
+  const { log, clock } = await compactedLog();
+  const records = ["a", "b"].map((key) => ({ key: Buffer.from(key), value: Buffer.from("1"), timestamp: 5 }));
+  // A record has nine bytes, and the fourth is its offset delta.
+  const compress = (codec: number, plain: Uint8Array) => codecs.compress(codec, plain.with(9 + 3, 0));
+  const bytes = buildBatch({ records, partitionLeaderEpoch: 0, codec: 1, compress });
+  await log.append([{ bytes, baseOffset: 0, lastOffset: 1, maxTimestamp: 5, leaderEpoch: 0 }]);
+  log.roll();
+  await put(log, [value("end", "")]);
+  await clean(log, { nowMs: clock.ms });
+  expect(await contentOf(log)).toEqual(["0 a=1", "0 b=1", "2 end="]);
+});
+
 it("reads from any offset of a log with gaps", async () => {
   const { store, log, clock } = await compactedLog();
   for (let i = 0; i < 60; i++) await put(log, [value(`k${i % 7}`, `v${i}`)]);

@@ -76,12 +76,7 @@ export async function cleanLog(
   log: CleanedLog,
   round: CleaningRound,
 ): Promise<CleaningStats> {
-  const keys = new KeyOffsets({
-    memoryBytes: round.memoryBytes,
-    loadFactor: round.loadFactor,
-    keys: round.endOffset - round.firstDirtyOffset,
-  });
-  const work = new Cleaning(environment, log, round, keys);
+  const work = new Cleaning(environment, log, round);
   await work.collect();
   await work.rewrite();
   return work.stats;
@@ -96,12 +91,13 @@ class Cleaning {
   readonly #newest: NewestRecords;
   readonly #opener: BatchOpener;
 
-  constructor(environment: Environment, log: CleanedLog, round: CleaningRound, keys: KeyOffsets) {
+  constructor(environment: Environment, log: CleanedLog, round: CleaningRound) {
     this.#environment = environment;
     this.#log = log;
     this.#round = round;
-    this.#keys = keys;
-    this.#newest = new NewestRecords({ from: round.firstDirtyOffset, to: round.endOffset });
+    const { firstDirtyOffset: from, endOffset: to, memoryBytes, loadFactor } = round;
+    this.#newest = new NewestRecords({ from, to });
+    this.#keys = new KeyOffsets({ memoryBytes, loadFactor, keys: to - from }, (offset) => this.#newest.remove(offset));
     this.#opener = new BatchOpener(environment.batches, log.config, round.pace);
     this.stats = {
       endOffset: round.firstDirtyOffset,
@@ -135,6 +131,7 @@ class Cleaning {
       // The last offsets of a segment may not exist; they count as collected.
       keys.latestOffset = (dirty[i + 1]?.baseOffset ?? endOffset) - 1;
     }
+    keys.flush();
     this.stats.utilization = keys.utilization;
     this.stats.endOffset = Math.max(firstDirtyOffset, keys.latestOffset + 1);
   }

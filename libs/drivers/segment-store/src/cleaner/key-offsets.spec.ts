@@ -1,19 +1,5 @@
-import { createHash } from "node:crypto";
 import * as fc from "fast-check";
 import { keyCapacity, KeyOffsets } from "./key-offsets";
-import { md5Into } from "@moldau/base";
-
-it("computes MD5 digests of keys of any length and position", async () => {
-  const digest = new Int32Array(4);
-  await fc.assert(
-    fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(7), (key, start) => {
-      const bytes = Buffer.concat([Buffer.alloc(start, 1), key, Buffer.alloc(3, 2)]);
-      md5Into(digest, bytes, start, key.length);
-      expect(Buffer.from(digest.buffer).toString("hex")).toBe(createHash("md5").update(key).digest("hex"));
-    }),
-    { numRuns: 500 },
-  );
-});
 
 it("returns the same offsets as a Map", async () => {
   await fc.assert(
@@ -37,6 +23,14 @@ it("returns the same offsets as a Map", async () => {
       },
     ),
   );
+});
+
+it("reports each replaced offset once, also among keys that are inserted together", () => {
+  const replaced: number[] = [];
+  const offsets = new KeyOffsets({ memoryBytes: 100_000, loadFactor: 0.9 }, (offset) => replaced.push(offset));
+  for (let offset = 0; offset < 150; offset++) offsets.put(Uint8Array.of(offset % 7), 0, 1, offset);
+  offsets.flush();
+  expect(replaced).toEqual(Array.from({ length: 143 }, (_, offset) => offset));
 });
 
 it("has room for as many keys as its memory and the load factor allow", () => {

@@ -1,8 +1,12 @@
-import { assert, md5Into } from "@moldau/base";
+import { assert } from "@moldau/base";
+import { digestInto } from "./key-digest";
 
 /** A digest of four words and an offset. */
 const BYTES_PER_ENTRY = 24;
 const WORDS_PER_ENTRY = BYTES_PER_ENTRY / 4;
+const DIGEST_WORDS = 4;
+/** So many keys are inserted together. The processor then fetches their slots at the same time, instead of waiting for each. */
+const QUEUE_KEYS = 64;
 const MAX_SLOTS = Math.floor((2 ** 31 - 1) / BYTES_PER_ENTRY);
 
 /**
@@ -13,8 +17,8 @@ export function keyCapacity(memoryBytes: number, loadFactor: number): number {
 }
 
 /**
- * The newest offset of each key in the part of a log that is being compacted, in a table of fixed size. Keys are compared by their MD5
- * digests, as in Kafka; collisions of slots are resolved by probing. Entries are never deleted.
+ * The newest offset of each key in the part of a log that is being compacted, in a table of fixed size. Keys are compared by
+ * digests of 128 bits, as in Kafka; collisions of slots are resolved by probing. Entries are never deleted.
  * Source: org.apache.kafka.storage.internals.log.SkimpyOffsetMap.
  */
 export class KeyOffsets {
@@ -27,11 +31,24 @@ export class KeyOffsets {
   readonly #digests: Int32Array;
   /** Offset + 1, so that the zeros of fresh memory mean "free". */
   readonly #offsets: Float64Array;
-  readonly #digest = new Int32Array(4);
+  /** The digests and offsets that `put` has queued. */
+  readonly #queuedDigests = new Int32Array(QUEUE_KEYS * DIGEST_WORDS);
+  readonly #queuedOffsets = new Float64Array(QUEUE_KEYS);
+  /** Receives what is read in advance, so that the compiler does not remove those reads. */
+  readonly #fetched = new Float64Array(QUEUE_KEYS);
+  readonly #onReplaced: ((offset: number) => void) | undefined;
+  #queued = 0;
   #size = 0;
 
-  /** The table is sized for `keys` keys, but takes at most `memoryBytes`. */
-  constructor(limits: { memoryBytes: number; loadFactor: number; keys?: number }) {
+  /**
+   * The table is sized for `keys` keys, but takes at most `memoryBytes`. `onReplaced` gets each offset that a later one of its key
+   * has replaced, at the latest in `flush`.
+   */
+  constructor(
+    limits: { memoryBytes: number; loadFactor: number; keys?: number },
+    onReplaced?: (offset: number) => void,
+  ) {
+    this.#onReplaced = onReplaced;
     const most = Math.min(MAX_SLOTS, Math.floor(limits.memoryBytes / BYTES_PER_ENTRY));
     const wanted = Math.ceil(Math.max(1, limits.keys ?? Infinity) / limits.loadFactor) + 1;
     this.#slots = Math.max(2, Math.min(most, wanted));
@@ -41,50 +58,69 @@ export class KeyOffsets {
   }
 
   get size(): number {
+    this.flush();
     return this.#size;
   }
 
   /** How full the table is, from 0 to 1. */
   get utilization(): number {
-    return this.#size / this.#slots;
+    return this.size / this.#slots;
   }
 
   get isFull(): boolean {
-    return this.#size >= this.capacity;
+    return this.#size + this.#queued >= this.capacity && this.size >= this.capacity;
   }
 
-  /** Sets the offset of the key `bytes[start, start + length)`, and returns its former one, or -1. Check `isFull` before. */
-  put(bytes: Uint8Array, start: number, length: number, offset: number): number {
+  /** Sets the offset of the key `bytes[start, start + length)`. Check `isFull` before. */
+  put(bytes: Uint8Array, start: number, length: number, offset: number): void {
     assert(!this.isFull, "the table of keys is full");
-    const slot = this.#find(bytes, start, length);
-    const former = this.#offsets[offsetIndex(slot)]! - 1;
-    if (former < 0) {
-      const digests = this.#digests;
-      const digest = this.#digest;
-      const at = slot * WORDS_PER_ENTRY;
-      for (let i = 0; i < 4; i++) digests[at + i] = digest[i]!;
-      this.#size += 1;
-    }
-    this.#offsets[offsetIndex(slot)] = offset + 1;
+    digestInto(this.#queuedDigests, this.#queued * DIGEST_WORDS, bytes, start, length);
+    this.#queuedOffsets[this.#queued++] = offset;
     this.latestOffset = offset;
-    return former;
+    if (this.#queued === QUEUE_KEYS) this.flush();
   }
 
   /** The newest offset of the key; -1 if the table does not have it. */
   get(bytes: Uint8Array, start: number, length: number): number {
-    return this.#offsets[offsetIndex(this.#find(bytes, start, length))]! - 1;
+    this.flush();
+    digestInto(this.#queuedDigests, 0, bytes, start, length);
+    return this.#offsets[offsetIndex(this.#find(0))]! - 1;
   }
 
-  /** The slot of the key, or the free slot for it. There always is one, since at least one slot stays free. */
-  #find(bytes: Uint8Array, start: number, length: number): number {
-    const digest = this.#digest;
-    md5Into(digest, bytes, start, length);
+  /** Inserts the queued keys. */
+  flush(): void {
+    const count = this.#queued;
+    const offsets = this.#offsets;
+    this.#queued = 0;
+    for (let key = 0; key < count; key++) this.#fetched[key] = offsets[offsetIndex(this.#firstSlot(key))]!;
+    for (let key = 0; key < count; key++) {
+      const slot = this.#find(key);
+      const former = offsets[offsetIndex(slot)]! - 1;
+      offsets[offsetIndex(slot)] = this.#queuedOffsets[key]! + 1;
+      if (former >= 0) this.#onReplaced?.(former);
+      else this.#occupy(slot, key);
+    }
+  }
+
+  #occupy(slot: number, key: number): void {
+    for (let i = 0; i < DIGEST_WORDS; i++)
+      this.#digests[slot * WORDS_PER_ENTRY + i] = this.#queuedDigests[key * DIGEST_WORDS + i]!;
+    this.#size += 1;
+  }
+
+  #firstSlot(key: number): number {
+    return (this.#queuedDigests[key * DIGEST_WORDS]! & 0x7fff_ffff) % this.#slots;
+  }
+
+  /** The slot of the key at this place in the queue, or the free slot for it. At least one slot stays free. */
+  #find(key: number): number {
+    const queued = this.#queuedDigests;
     const digests = this.#digests;
-    const a = digest[0]!;
-    const b = digest[1]!;
-    const c = digest[2]!;
-    const d = digest[3]!;
-    let slot = (a >>> 0) % this.#slots;
+    const a = queued[key * DIGEST_WORDS]!;
+    const b = queued[key * DIGEST_WORDS + 1]!;
+    const c = queued[key * DIGEST_WORDS + 2]!;
+    const d = queued[key * DIGEST_WORDS + 3]!;
+    let slot = this.#firstSlot(key);
     while (this.#offsets[offsetIndex(slot)] !== 0) {
       const at = slot * WORDS_PER_ENTRY;
       if (digests[at] === a && digests[at + 1] === b && digests[at + 2] === c && digests[at + 3] === d) return slot;

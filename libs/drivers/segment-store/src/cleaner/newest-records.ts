@@ -10,7 +10,7 @@ const TOMBSTONE = 2;
  */
 export class NewestRecords {
   readonly #from: number;
-  readonly #count: number;
+  #count: number;
   readonly #states: Uint8Array;
 
   /** It covers the offsets from `from` on, up to `to` (exclusive) or a limit. */
@@ -22,6 +22,11 @@ export class NewestRecords {
 
   covers(offset: number): boolean {
     return offset >= this.#from && offset - this.#from < this.#count;
+  }
+
+  /** From now on it covers no offset. */
+  abandon(): void {
+    this.#count = 0;
   }
 
   /** Call it at most once for each offset. */

@@ -2,7 +2,7 @@
 // incarnation is one run of the broker's process.
 import { basename, join } from "node:path";
 import type { Uuid } from "@moldau/base";
-import { findInBatch, rewrite, unpack } from "@moldau/compression";
+import { findInBatch, rewrite, withUnpacked } from "@moldau/compression";
 import type { LostLogs } from "@moldau/contracts";
 import { type Disk, readText } from "@moldau/disk";
 import { hasCopiedDisks, type RoleContext } from "@moldau/host";
@@ -114,7 +114,7 @@ export function openStore(
     reserveBytes: config.number("moldau.disk.reserve.bytes"),
     // Nothing expires before the metadata have supplied the topic's own retention.
     configOf: () => withoutRetention,
-    batches: { findInBatch, unpack, rewrite },
+    batches: { findInBatch, withUnpacked, rewrite },
     parallelLoads: config.number("num.recovery.threads.per.data.dir") * directories.length,
     onEvent: (event) => {
       if (event.type === "logsFound") total = event.total;
