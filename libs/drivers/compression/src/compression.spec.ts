@@ -181,7 +181,7 @@ describe.each(packed)("memory of codec %i", (codec) => {
       expect(data.equals(output)).toBe(true);
       return output;
     });
-    if (size >= 40_000) expect(borrowed).toHaveLength(0);
+    if (size >= 3_000) expect(borrowed).toHaveLength(0);
     expect(neighbor.toString()).toBe("shares Node's pool");
     expect(data.equals(kept)).toBe(true);
     expect(data.equals(decompress(codec, input, 4 * MB))).toBe(true);

@@ -72,10 +72,10 @@ describe.each(codecs)("codec $id", ({ id, context, publicly }) => {
 
   it("rejects a bomb without allocating its output", () => {
     const bomb = inTwoParts(3 * SCRATCH_BYTES);
-    const allocate = jest.spyOn(Buffer, "allocUnsafe");
+    const allocators = [jest.spyOn(Buffer, "allocUnsafe"), jest.spyOn(Buffer, "allocUnsafeSlow")];
     const tooLarge = expect.objectContaining({ code: KafkaError.MESSAGE_TOO_LARGE });
     expect(() => decompress(id, bomb, 3 * SCRATCH_BYTES - 1)).toThrow(tooLarge);
-    expect(allocate.mock.calls.reduce((sum, [size]) => sum + size, 0)).toBeLessThan(100_000);
+    expect(allocators.flatMap(({ mock }) => mock.calls).reduce((sum, [size]) => sum + size, 0)).toBeLessThan(100_000);
   });
 
   it("works without the private parts", () => {

@@ -33,7 +33,7 @@ export const SCRATCH_BYTES = 4 * 1024 * 1024;
 const COMPRESSED_BYTES_MAX = 128 * 1024;
 let scratch: Buffer | undefined;
 
-export interface Pass {
+interface Pass {
   /** The size of the output, or a size above the limit. */
   readonly sizeBytes: number;
   /** The input after the end of the compressed data. */
@@ -75,7 +75,7 @@ export class KeptContext {
     // A context of zstd would keep its window, which is now large.
     if (sizeBytes >= SCRATCH_BYTES) this.#close();
     const fits = sizeBytes < SCRATCH_BYTES && sizeBytes <= maxBytes;
-    return { sizeBytes, unusedBytes, output: fits ? Buffer.from(scratch.subarray(0, sizeBytes)) : undefined };
+    return { sizeBytes, unusedBytes, output: fits ? copyOf(scratch, sizeBytes) : undefined };
   }
 
   /** Returns undefined if the input is so large that a new context costs little, or the runtime lacks the private parts. */
@@ -96,4 +96,11 @@ export class KeptContext {
     this.#engine = this.#failure = undefined;
     return failure;
   }
+}
+
+/** The copy has memory of its own, because a part of Node's pool cannot be freed before it is collected. */
+function copyOf(bytes: Buffer, length: number): Buffer {
+  const copy = Buffer.allocUnsafeSlow(length);
+  bytes.copy(copy, 0, 0, length);
+  return copy;
 }

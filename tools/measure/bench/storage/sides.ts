@@ -39,7 +39,7 @@ interface SideValues {
 }
 
 /** Runs `work`, and returns the system's CPU time. Unit: µs. */
-export type CpuMeter = (work: () => Promise<unknown>) => Promise<number>;
+type CpuMeter = (work: () => Promise<unknown>) => Promise<number>;
 
 const SETTINGS = { "log.cleaner.backoff.ms": "200" };
 const NO_SERVICES = ["--no-registry", "--no-rest", "--no-sql", "--no-connect"];
