@@ -27,6 +27,7 @@ export * from "./java-regex/java-pattern";
 export { PatternError } from "./java-regex/parse-pattern";
 export * from "./java-regex/posix-classes";
 export * from "./java-regex/re2-syntax";
+export * from "./json-scanner";
 export * from "./kafka-error";
 export * from "./md5";
 export * from "./murmur2";

@@ -71,7 +71,23 @@ function keysInValue(root: unknown): number {
  * @throws Error for a value that JSON cannot represent, such as NaN or a `Set`
  */
 export function printJson(value: unknown, indent = 0): string {
+  if (indent <= 0 && isPlain(value)) return JSON.stringify(value);
   return print(value ?? null, indent > 0 ? "\n" : "", " ".repeat(Math.max(indent, 0)));
+}
+
+/** Whether a value has only the types that `JSON.parse` returns, which `JSON.stringify` prints exactly, and much faster. */
+function isPlain(value: unknown): boolean {
+  if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
+  if (typeof value !== "object") return typeof value === "string" || typeof value === "boolean";
+  if (value === null) return true;
+  if ("toJSON" in value) return false;
+  if (Array.isArray(value)) {
+    for (const item of value) if (!isPlain(item)) return false;
+    return true;
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const key in value) if (!isPlain((value as Fields)[key])) return false;
+  return true;
 }
 
 /**

@@ -45,7 +45,7 @@ export function namesSchema(bytes: Uint8Array, part: RecordPart): boolean {
 /** The id in the first five bytes, unless the record names its schema in another way or not at all. It costs less than `readFrame`. */
 export function prefixedSchemaId(bytes: Uint8Array, part: RecordPart): number | undefined {
   if (bytes[0] !== 0 || bytes.length < idLengths[0]!) return undefined;
-  if (part.headers?.length && headerOf(part)) return undefined;
+  if (headerOf(part)) return undefined;
   return (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]!;
 }
 
@@ -77,7 +77,8 @@ export function readFrame(bytes: Uint8Array, part: RecordPart): Frame {
 }
 
 function headerOf({ isKey, headers }: RecordPart): Uint8Array | undefined {
-  return headers?.findLast(({ name }) => name === schemaHeaderName(isKey))?.value ?? undefined;
+  if (!headers?.length) return undefined;
+  return headers.findLast(({ name }) => name === schemaHeaderName(isKey))?.value ?? undefined;
 }
 
 function idLengthOf(bytes: Uint8Array): number | undefined {

@@ -18,6 +18,7 @@ import { type Caller, HttpError } from "@moldau/services-kit";
 import { partitionName } from "@moldau/inspect";
 import { Code } from "../api/errors";
 import type { Format } from "../v2/media-types";
+import { HeldRecords } from "./held-records";
 import { type FindTopics, topicsMatching } from "./topic-pattern";
 
 export interface InstanceSettings extends Pick<ConsumerOptions, "offsetReset" | "isolation" | "sessionTimeoutMs"> {
@@ -62,7 +63,7 @@ export class Instance {
   /** Set while the consumer is closed: the positions in assigned partitions, from which it continues. */
   private suspended: (TopicPartitionName & { offset: number | "committed" })[] | undefined;
   private isChecking = false;
-  private held: IncomingRecord[] = [];
+  private held = new HeldRecords();
   /** Whether the caller has moved on from the records that were delivered last. */
   private isConfirmed = true;
   private lastRequest: Promise<unknown> = Promise.resolve();
@@ -185,18 +186,14 @@ export class Instance {
     this.isConfirmed = true;
     await this.commitIfAutomatic();
     await this.fill(read);
-    // `delivered` uses this list instead of `this.held`, which a rebalance may replace meanwhile.
+    // `delivered` uses these records instead of `this.held`, which a rebalance may replace meanwhile.
     const { held } = this;
-    let bytes = 0;
-    const beyond = held.findIndex((record) => {
-      bytes += bytesOf(record);
-      return bytes > read.bytesMax;
-    });
     return {
-      records: held.slice(0, beyond < 0 ? held.length : Math.max(1, beyond)),
+      records: held.first(read.bytesMax),
       delivered: (count) => {
         if (count > 0) this.isConfirmed = false;
-        this.life.onDelivered(held.splice(0, count).length);
+        held.removeFirst(count);
+        this.life.onDelivered(count);
       },
     };
   }
@@ -225,13 +222,13 @@ export class Instance {
       if (this.pattern !== undefined && performance.now() - this.pattern.foundMs > PATTERN_AGE_MS) {
         await this.subscribe(await this.pattern.find(admin), this.pattern.find);
       }
-      const bytes = this.held.reduce((sum, record) => sum + bytesOf(record), 0);
-      const isFull = bytes >= bytesMax || this.held.length >= READ_RECORDS_MAX;
-      const isEnough = isFull || (this.held.length > 0 && bytes >= this.settings.bytesMin);
+      const { records: held, bytes } = this.held;
+      const isFull = bytes >= bytesMax || held.length >= READ_RECORDS_MAX;
+      const isEnough = isFull || (held.length > 0 && bytes >= this.settings.bytesMin);
       const leftMs = isEnough ? 0 : Math.max(0, deadlineMs - performance.now());
       // The consumer polls even when the response is full, because a member takes part in a rebalance only while it polls.
       const records = await this.consumer.poll(Math.min(leftMs, POLL_MS), isFull ? 0 : POLL_RECORDS_MAX);
-      this.held.push(...records);
+      this.held.add(records);
       if (records.length === 0 && leftMs === 0) return;
     }
   }
@@ -246,13 +243,13 @@ export class Instance {
   }
 
   private firstHeld(): Map<string, Position> {
-    return new Map(this.held.toReversed().map((record) => [partitionName(record), record]));
+    return new Map(this.held.records.toReversed().map((record) => [partitionName(record), record]));
   }
 
   /** Discards the records that were polled but not delivered, and seeks back so that they are polled again. */
   private rewindToHeld(): void {
     for (const position of this.firstHeld().values()) this.consumer.seek(position);
-    this.held = [];
+    this.held = new HeldRecords();
   }
 
   private rewindAndCommit(): Promise<void> {
@@ -321,10 +318,6 @@ export class Instance {
       onLost: () => this.rewindToHeld(),
     });
   }
-}
-
-function bytesOf({ key, value, headers }: IncomingRecord): number {
-  return headers.reduce((sum, each) => sum + (each.value?.length ?? 0), (key?.length ?? 0) + (value?.length ?? 0));
 }
 
 function bothWays(): HttpError {

@@ -1,13 +1,20 @@
 // Keys and values without a schema, from the JSON of a request to bytes and back.
 import { isUtf8 } from "node:buffer";
+import { JsonScanner } from "@moldau/base";
 import { HttpError } from "@moldau/services-kit";
-import { Code } from "../api/errors";
 import { compact } from "./json-text";
 
 export type Part = "key" | "value";
 
 /** Converts JSON text to the bytes of a record. Throws an HttpError. */
 export type Encode = (json: string) => Uint8Array;
+
+/** Why a key or value cannot be converted to JSON. It is no error, because each key of a topic may be unreadable. */
+export class Unreadable {
+  constructor(readonly reason: string) {}
+}
+
+const OPENING = [...Buffer.from("[{")];
 
 export const plainEncoders = {
   BINARY: (json) => fromBase64(stringOf(json)),
@@ -50,13 +57,23 @@ export function asBase64(bytes: Uint8Array): string {
   return `"${bufferOf(bytes).toString("base64")}"`;
 }
 
-export function asJson(bytes: Uint8Array): string {
-  const json = isUtf8(bytes) ? bufferOf(bytes).toString() : "";
+export function isJson(bytes: Uint8Array): boolean {
+  const scanner = new JsonScanner(bytes);
   try {
-    JSON.parse(json);
-    return json;
+    scanner.skipValue();
+    return scanner.peek() === -1 && (!scanner.hasNonAscii || isUtf8(bytes));
   } catch {
-    throw new HttpError(Code.NOT_CONVERTIBLE, "it is not JSON");
+    // The scanner also gives up where an array or object is nested deeply.
+    return OPENING.includes(bytes[scanner.at]!) && isUtf8(bytes) && parses(bufferOf(bytes).toString());
+  }
+}
+
+function parses(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
   }
 }
 

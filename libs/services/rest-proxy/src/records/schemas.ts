@@ -5,7 +5,7 @@ import { ANONYMOUS, type Caller, type Exchange, HttpError } from "@moldau/servic
 import type * as Serdes from "@moldau/serdes";
 import { Code } from "../api/errors";
 import type { RestProxyOptions } from "../options";
-import type { Encode, Part } from "./formats";
+import { type Encode, type Part, Unreadable } from "./formats";
 
 export const strategies = ["TOPIC_NAME", "RECORD_NAME", "TOPIC_RECORD_NAME"] as const;
 const strategyNames = { TOPIC_NAME: "topic", RECORD_NAME: "record", TOPIC_RECORD_NAME: "topic-record" } as const;
@@ -64,17 +64,28 @@ export class Schemas {
     }
   }
 
-  /** Decodes a key or value to JSON text. */
-  async read(record: IncomingRecord, part: Part, request: Traced): Promise<string> {
+  /** Returns a function that decodes a key or value to JSON text. */
+  async reader(request: Traced): Promise<(record: IncomingRecord, part: Part) => Promise<string | Unreadable>> {
     const { serdes, registry } = await this.open();
-    const options = { topic: record.topic, headers: record.headers, isKey: part === "key", form: "avro-json" } as const;
-    try {
-      return serdes.printJson(
-        (await serdes.readRecord(inTraceOf(request, serdes, registry), record[part]!, options)).value,
-      );
-    } catch (error) {
-      throw translated(serdes, error, Code.NOT_CONVERTIBLE);
-    }
+    const traced = inTraceOf(request, serdes, registry);
+    return async (record, part) => {
+      const bytes = record[part]!;
+      const options = {
+        topic: record.topic,
+        headers: record.headers,
+        isKey: part === "key",
+        form: "avro-json",
+      } as const;
+      // Plain keys are common, and an error costs more than a record.
+      if (options.isKey && !serdes.namesSchema(bytes, options)) return new Unreadable("it names no schema");
+      try {
+        return serdes.printJson((await serdes.readRecord(traced, bytes, options)).value);
+      } catch (error) {
+        const known = translated(serdes, error, Code.NOT_CONVERTIBLE);
+        if (known instanceof HttpError && known.code === Code.NOT_CONVERTIBLE) return new Unreadable(known.message);
+        throw known;
+      }
+    };
   }
 
   async close(): Promise<void> {
