@@ -70,6 +70,17 @@ it.each([
 });
 
 it.each([
+  ['[{"a":1},{"a":2}]', "a = 2", true],
+  ['{"\\u0061":2}', "a = 2", true],
+  ['{"a":2,"b":}', "a = 2", false],
+  ['{"a":2,"b":3}', "a = 2 and value ~ b and b = 3", true],
+])("filters %s by %s", (json, filter, isFound) => {
+  expect(matcherOf(undefined, { filter }, () => true)({ ...record, value: Buffer.from(json) }) !== undefined).toBe(
+    isFound,
+  );
+});
+
+it.each([
   ["total", "and exists at its end"],
   ["total >", "a value at its end"],
   ["city = New York", "quotes around a text with spaces) before “York”"],

@@ -3,7 +3,7 @@ import { type RecordRow, searchPattern } from "@moldau/console-api";
 import { deadLetterOrigin } from "@moldau/inspect";
 import type { RegistryClient } from "@moldau/serdes";
 import { HttpError } from "@moldau/services-kit";
-import { satisfies } from "./filter";
+import { compileFilter } from "./filter";
 import { parseFilter } from "./filter-syntax";
 import {
   bufferOf,
@@ -32,7 +32,7 @@ export function matcherOf<Row>(
   const [text, conditions] = [criteria.text ?? "", criteria.filter?.trim() ?? ""];
   if (Math.max(text.length, conditions.length) > TEXT_LENGTH_MAX)
     throw new HttpError(400, `a searched text or a filter can have at most ${TEXT_LENGTH_MAX} characters`);
-  const filter = conditions === "" ? undefined : parseFilter(conditions);
+  const passes = conditions === "" ? undefined : compileFilter(parseFilter(conditions));
   const [isIn, isInHex] = [textFinderOf(text), hexFinderOf(text)];
   const [keys, values] = [new Decoder(registry, "key"), new Decoder(registry, "value")];
   const match = (record: IncomingRecord, decoded: DecodedRecord): Row | undefined => {
@@ -43,14 +43,13 @@ export function matcherOf<Row>(
       isInHex(record.key, decoded.key) ||
       isInHex(record.value, decoded.value) ||
       record.headers.some(({ name, value }) => isIn(`${name}=${searchedText(value)}`) || isInHex(value));
-    return hasText && (filter === undefined || satisfies(filter, record, decoded))
-      ? convert(record, decoded)
-      : undefined;
+    return hasText && (passes?.(record, decoded) ?? true) ? convert(record, decoded) : undefined;
   };
+  const matchDecoded = async (record: IncomingRecord, key?: Promise<Decoded>, value?: Promise<Decoded>) =>
+    match(record, { key: key && (await key), value: value && (await value) });
   return (record) => {
-    const decoding = [keys.decode(record), values.decode(record)];
-    if (decoding[0] !== undefined || decoding[1] !== undefined)
-      return Promise.all(decoding).then(([key, value]) => match(record, { key, value }));
+    const [key, value] = [keys.decode(record), values.decode(record)];
+    if (key !== undefined || value !== undefined) return matchDecoded(record, key, value);
     const row = match(record, {});
     return row === undefined ? undefined : Promise.resolve(row);
   };

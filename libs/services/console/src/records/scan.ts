@@ -40,6 +40,8 @@ const RECORD_OVERHEAD_BYTES = 16;
 const WAITING_MAX = 5_000;
 /** A scan yields after this much work, because the console shares its event loop with a broker or gateway. */
 export const STRETCH_MS = 4;
+/** Reading the clock is a noticeable part of the work on a small record without headers or a schema, so it follows this much data. */
+const UNTIMED_BYTES = 2 * 1024;
 
 /**
  * Goes through the partitions of a topic together, by timestamp. Logs can only be read forwards, so "newest first"
@@ -120,7 +122,7 @@ export class Scan<Row extends Place> {
     for (let offset = from; offset < to && !signal.aborted;) {
       const bytesMax = Math.min(WINDOW_BYTES, Math.max(FETCH_BYTES_MIN, (to - offset) * RECORD_BYTES_GUESS));
       const { records, nextOffset } = await read({ partition, offset }, bytesMax);
-      let sinceMs = performance.now();
+      let [sinceMs, timedBytes] = [performance.now(), bytes];
       for (const record of records) {
         if (record.offset >= to) break;
         bytes += RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0);
@@ -132,6 +134,8 @@ export class Scan<Row extends Place> {
           if (found.length > this.waitingMax) found.shift();
         }
         if (!newestFirst && found.length === this.waitingMax) return { found, reachedMs, bytes };
+        if (bytes - timedBytes < UNTIMED_BYTES && record.headers.length === 0 && asked === undefined) continue;
+        timedBytes = bytes;
         if (performance.now() - sinceMs < STRETCH_MS) continue;
         await nextIteration();
         if (signal.aborted) break;
