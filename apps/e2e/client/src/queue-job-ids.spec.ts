@@ -91,6 +91,25 @@ it.concurrent("a job id deduplicates in a new queue, and is rejected where it wo
   await expect(admin.createQueue({ name: "new", deduplicationMs: HOUR_MS })).rejects.toThrow("raise retentionMs");
 });
 
+it.concurrent("finds the job of a queue that was created again, with its own delay", async () => {
+  const topic = "recreated";
+  const fill = async (value: string) => {
+    await using creator = createAdmin(cluster.client);
+    await using sender = createProducer(cluster.client);
+    await creator.createQueue({ name: topic, partitions: 1 });
+    await sender.sendAll(some(3, (jobId) => ({ topic, jobId, value, delayMs: jobId === 1 ? HOUR_MS : 0 })));
+  };
+  await using finder = createAdmin(cluster.client);
+  await expect(finder.getJob(topic, 1)).rejects.toThrow("there is no share group");
+  await fill("first");
+  expect(await finder.getJob(topic, 0)).toMatchObject({ offset: 0, state: "waiting" });
+  expect(await finder.getJob(topic, 1)).toMatchObject({ offset: 1, state: "delayed" });
+  await admin.deleteTopic(topic);
+  await admin.deleteGroup(topic);
+  await fill("second");
+  expect(String((await finder.getJob(topic, 2))?.value)).toBe("second");
+});
+
 it.concurrent("enqueue keeps the delay and the id of a job", async () => {
   const topic = "enqueued";
   const queue = await admin.createQueue({ name: topic, partitions: 1, deduplicationMs: HOUR_MS });

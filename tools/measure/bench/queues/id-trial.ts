@@ -6,10 +6,12 @@ export const ID_LOADS = [
   "add in bulk, without ids",
   "add in bulk, deduplicated",
   "add duplicates in bulk",
+  "find by id, the first time",
   "find by id, one by one",
   "cancel by id, 1,000 at a time",
   "add one by one, without ids",
   "add one by one, deduplicated",
+  "find by id, among jobs added one by one",
 ] as const;
 
 /** The process prepares the queue, or runs one load. It responds with the number of jobs that the load has handled. */
@@ -42,7 +44,7 @@ type Server = { library: "moldau" | "bullmq"; port: number; manifest: string };
 const PERIOD_MS = 3_600_000;
 const BULK = 1_000;
 const SINGLE_JOBS = 1_000;
-const SEARCHES = 300;
+const SEARCHES = 3_000;
 const CANCELLED_JOBS = 2_000;
 
 const idOf = (number: number) => `order-${number}`;
@@ -106,6 +108,10 @@ export async function runIdTrial(server: Server, { queue: name, load, jobs }: Id
     if (duplicates !== 0) throw new Error(`${server.library} reports a wrong number of duplicates`);
     return count;
   };
+  const find = async (numbers: readonly number[]) => {
+    for (const n of numbers) if (!(await queue.has(n))) throw new Error(`${server.library} has not found a job`);
+    return numbers.length;
+  };
   switch (load) {
     case "open":
       queue = server.library === "moldau" ? await moldauQueue(server, name) : bullQueue(server, name);
@@ -120,10 +126,13 @@ export async function runIdTrial(server: Server, { queue: name, load, jobs }: Id
       return add({ count: SINGLE_JOBS, size: 1, hasIds: false });
     case "add one by one, deduplicated":
       return add({ first: jobs, count: SINGLE_JOBS, size: 1 });
+    // Moldau reads the queue's log into an index at the first search.
+    case "find by id, the first time":
+      return find([jobs - 1]);
     case "find by id, one by one":
-      for (const i of numbersFrom(0, SEARCHES))
-        if (!(await queue.has((i * 7_919) % jobs))) throw new Error(`${server.library} has not found a job`);
-      return SEARCHES;
+      return find(numbersFrom(0, SEARCHES).map((i) => (i * 7_919) % jobs));
+    case "find by id, among jobs added one by one":
+      return find(numbersFrom(0, SEARCHES).map((i) => jobs + ((i * 7_919) % SINGLE_JOBS)));
     case "cancel by id, 1,000 at a time":
       for (let first = 0; first < CANCELLED_JOBS; first += BULK) {
         const spread = numbersFrom(first, BULK).map((i) => Math.floor((i * jobs) / CANCELLED_JOBS));

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
 import { Program } from "../../../support/cluster/program";
+import { watchCpuUse } from "../figures/cpu-use";
 import { cpuSeconds } from "../figures/process";
 import { median } from "../figures/statistics";
 import { systemOf } from "../systems/catalog";
@@ -20,6 +21,7 @@ const { values: options } = parseArgs({
   options: {
     brief: { type: "boolean" },
     ids: { type: "boolean" },
+    scale: { type: "string", default: "1" },
     rounds: { type: "string", default: "3" },
     only: { type: "string", default: "" },
     "no-bullmq": { type: "boolean" },
@@ -36,6 +38,7 @@ Needs redis-server, and installs BullMQ on first use.
 
   --brief          one small round without a warm-up, to test the benchmark itself
   --ids            measure the cost of job ids instead: adding, deduplicating, finding and cancelling
+  --scale N        with --ids: N times the usual 20,000 jobs
   --rounds N       default 3, after one round to warm up
   --only TEXT      only the loads with this in their title, e.g. backlog or mixed
   --no-bullmq      measure only Moldau
@@ -45,6 +48,7 @@ Needs redis-server, and installs BullMQ on first use.
   process.exit(0);
 }
 
+const FIND_BY_ID = "find by id, one by one";
 const BULLMQ_VERSION = "6.9.0";
 const installed = join(__dirname, `../../../support/apache-kafka/.work/bullmq-${BULLMQ_VERSION}`);
 const manifest = join(installed, "package.json");
@@ -150,16 +154,20 @@ async function compareIds(sides: readonly Side[]): Promise<void> {
   for (let round = options.brief ? 0 : -1; round < (options.brief ? 1 : Number(options.rounds)); round++) {
     for (const [s, { client, library, serverPid }] of sides.entries()) {
       console.error(`round ${round + 1}: job ids, ${library}`);
-      const jobs = (library === "moldau" ? 100_000 : 20_000) / (options.brief ? 5 : 1);
+      const jobs = options.brief ? 4_000 : 20_000 * Number(options.scale);
       const run = async (load: IdTrial["load"]) => {
-        const before = { client: cpuSeconds(client.pid!), server: cpuSeconds(serverPid), ms: performance.now() };
-        client.send({ queue: `ids-${round + 1}`, load, jobs } satisfies IdTrial);
-        const [handled] = (await once(client, "message", { signal: AbortSignal.timeout(120_000) })) as [number];
-        return {
-          clientUs: ((cpuSeconds(client.pid!) - before.client) * 1e6) / handled,
-          serverUs: ((cpuSeconds(serverPid) - before.server) * 1e6) / handled,
-          perSecond: (handled * 1000) / (performance.now() - before.ms),
-        };
+        const processes = [
+          { name: "client", pid: client.pid! },
+          { name: "server", pid: serverPid },
+        ];
+        const isProfiled = round === 0 && s === 0 && load === FIND_BY_ID;
+        return profiling(isProfiled ? options["cpu-prof"] : undefined, processes, async () => {
+          const [used, startMs] = [watchCpuUse({ processes: () => processes }), performance.now()];
+          client.send({ queue: `ids-${round + 1}`, load, jobs } satisfies IdTrial);
+          const [handled] = (await once(client, "message", { signal: AbortSignal.timeout(120_000) })) as [number];
+          const [clientUs, serverUs] = used().map(({ seconds }) => (seconds * 1e6) / handled) as [number, number];
+          return { clientUs, serverUs, perSecond: (handled * 1000) / (performance.now() - startMs) };
+        });
       };
       await run("open");
       for (const [l, load] of ID_LOADS.entries()) {
@@ -178,6 +186,11 @@ async function compareIds(sides: readonly Side[]): Promise<void> {
       console.log(`| ${cells.join(" | ")} |`);
     }
   }
+  const [ours, theirs] = costs[ID_LOADS.indexOf(FIND_BY_ID)]!.map((side) =>
+    side.map((us) => us.clientUs + us.serverUs),
+  );
+  const ratios = theirs?.map((us, round) => ours![round]! / us);
+  if (ratios !== undefined) goal("CPU time for a job by its id, of BullMQ's", ratios, { atMost: 3 });
 }
 
 runBenchmark(async (dir) => {

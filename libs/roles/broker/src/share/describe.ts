@@ -2,7 +2,7 @@
 // waiting, running or delayed, how old they are, and how close they are to the topic's retention. A queue is a share group
 // with a dead-letter topic. An offset or time of -1 means unknown.
 import { KafkaError } from "@moldau/base";
-import type { SharePartitionDescription, TopicPartitionRef } from "@moldau/contracts";
+import type { DescribeSharePartitionsRequest, SharePartitionDescription, TopicPartitionRef } from "@moldau/contracts";
 import { hasDeleteHorizon, isLogAppendTime } from "@moldau/record-batch";
 import { StorageError } from "@moldau/segment-store";
 import { nowOf } from "./durable-records";
@@ -19,7 +19,7 @@ const OLDEST_BYTES = 16 * 1024;
 /** Describes a share-partition. Loads it if necessary, which also resumes its dead letters after a change of leader. */
 export async function describeSharePartition(
   partitions: SharePartitions,
-  groupId: string,
+  { groupId, countsOnly }: DescribeSharePartitionsRequest,
   { topicId, partition }: TopicPartitionRef,
 ): Promise<SharePartitionDescription> {
   const description = {
@@ -44,7 +44,8 @@ export async function describeSharePartition(
   if (records === undefined) return { ...description, endOffset };
   // The census counts the waiting and delayed jobs by reading the log.
   await takeCensus(partitions.host, led);
-  const oldestTimestampMs = records.startOffset < endOffset ? await timestampAt(led, records.startOffset) : -1;
+  const hasOldest = !countsOnly && records.startOffset < endOffset;
+  const oldestTimestampMs = hasOldest ? await timestampAt(led, records.startOffset) : -1;
   const { waiting, delayed, firstWaitingOffsets } = records.census.counts(endOffset, nowOf(partitions.host));
   const { counts, startOffset } = records;
   const figures = {
@@ -58,6 +59,7 @@ export async function describeSharePartition(
     deadLetterProblem,
     oldestTimestampMs,
   };
+  if (countsOnly) return figures;
   let waitedMs = 0;
   for (const offset of firstWaitingOffsets)
     waitedMs = Math.max(waitedMs, await waitedMsAt(partitions.host, led, offset));

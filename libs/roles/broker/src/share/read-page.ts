@@ -51,6 +51,8 @@ export interface PageRequest {
   readonly readCommitted: boolean;
   readonly withKeys: boolean;
   readonly withIds?: boolean | undefined;
+  /** The page ends here at the latest, so that the headers of later records in its batches are not decoded. */
+  readonly endOffset?: number | undefined;
   /** If set, the page has the delays of its records. */
   readonly onMalformedDelay?: (offset: number) => void;
 }
@@ -84,7 +86,10 @@ export async function readPage(hosted: HostedPartition, request: PageRequest): P
       });
     }
   }
-  const endOffset = request.withKeys ? endForKeys(offset, read) : read.nextOffset;
+  const endOffset = Math.min(
+    request.withKeys ? endForKeys(offset, read) : read.nextOffset,
+    request.endOffset ?? Infinity,
+  );
   const details = await readRecordDetails(batches, request, endOffset);
   return { firstOffset: offset, batches, ...details, sizeBytes: read.sizeBytes, release: read.release };
 }
@@ -96,7 +101,7 @@ export async function readPage(hosted: HostedPartition, request: PageRequest): P
  */
 export async function readJobFacts(
   hosted: HostedPartition,
-  request: Pick<PageRequest, "offset" | "readCommitted" | "withIds"> & { maxBytes?: number | undefined },
+  request: Pick<PageRequest, "offset" | "readCommitted" | "withIds" | "endOffset"> & { maxBytes?: number | undefined },
 ): Promise<Omit<Page, "release"> | undefined> {
   const maxBytes = request.maxBytes ?? JOB_FACTS_BYTES;
   // Fetches report malformed delays.

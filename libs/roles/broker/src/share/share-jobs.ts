@@ -17,8 +17,6 @@ const PAGES_MAX = 16;
 const RANGES_MAX = 1_000;
 /** The most batches that one call reads for single jobs. */
 const BATCHES_MAX = 256;
-/** A page of this size has only the batch of its first job. */
-const ONE_BATCH = { maxBytes: 1 };
 /** The action of a request that lists jobs and changes none. */
 const LIST = "";
 
@@ -106,9 +104,10 @@ async function search(target: Target, request: ShareJobsRequest): Promise<Listed
   const fromOffset = Math.max(request.offset, led.hosted.logStartOffset);
   let offset = Math.max(fromOffset, jobs.ids.endOffset);
   let batch: LogPage | undefined;
-  for (const [index, found] of jobs.ids.find(hashes, fromOffset).entries()) {
+  const indexed = jobs.ids.find(hashes, fromOffset);
+  for (const [index, found] of indexed.entries()) {
     if (ranges.length === max || index === BATCHES_MAX) return { ranges, nextOffset: found };
-    if (batch === undefined || found >= batch.endOffset) batch = await pageAt(target, found, ONE_BATCH);
+    if (batch === undefined || found >= batch.endOffset) batch = await pageAt(target, found, oneBatchFor(indexed));
     add(found, batch);
   }
   for (let pages = 0; offset < endOffset && pages < PAGES_MAX; pages++) {
@@ -150,7 +149,7 @@ async function change(target: Target, action: JobAction, offsets: readonly numbe
     }
     if (page === undefined || offset >= page.endOffset) {
       if (batches++ === BATCHES_MAX) break;
-      page = await pageAt(target, offset, ONE_BATCH);
+      page = await pageAt(target, offset, oneBatchFor(offsets));
     }
     // If the group has a delivery delay, those earlier records must get it first. Otherwise this loop does nothing.
     for (let from = jobs.nextToSchedule(offset); from !== undefined; from = jobs.nextToSchedule(offset)) {
@@ -171,10 +170,15 @@ async function change(target: Target, action: JobAction, offsets: readonly numbe
   return outcomes;
 }
 
+/** Such a page has only the batch of its first job, and ends with the last of these ascending offsets. */
+function oneBatchFor(offsets: readonly number[]) {
+  return { maxBytes: 1, endOffset: offsets.at(-1)! + 1 };
+}
+
 async function pageAt(
   target: Target,
   offset: number,
-  options: { maxBytes?: number; withIds?: boolean } = {},
+  options: { maxBytes?: number; withIds?: boolean; endOffset?: number } = {},
 ): Promise<LogPage> {
   const { hosted, config } = target.led;
   const page = await readJobFacts(hosted, { offset, readCommitted: config.readCommitted, ...options });

@@ -131,9 +131,10 @@ export class ShareService {
     if (result.acknowledgeErrorCode !== 0) cells.add(metrics.failedAcknowledgements.cell(topic));
   }
 
-  async describe({ groupId, partitions }: DescribeSharePartitionsRequest): Promise<DescribeSharePartitionsReply> {
+  async describe(request: DescribeSharePartitionsRequest): Promise<DescribeSharePartitionsReply> {
+    const { partitions } = request;
     await this.core.partitions.whenReady(partitions);
-    const described = partitions.map((address) => describeSharePartition(this.#partitions, groupId, address));
+    const described = partitions.map((address) => describeSharePartition(this.#partitions, request, address));
     return { partitions: await Promise.all(described) };
   }
 

@@ -106,7 +106,8 @@ async function describeGroup(
   // Admin clients retry these errors only if they are the group's.
   if (unavailable !== undefined) return { groupId, errorCode: unavailable.errorCode };
   const started = known.filter((_, i) => (summaries[i]!.startOffset ?? -1) >= 0);
-  const figures = wants.lag || wants.figures ? await queueFigures(context, groupId, started) : [];
+  const figures =
+    wants.lag || wants.figures ? await queueFigures(context, groupId, started, { countsOnly: !wants.figures }) : [];
   const figuresOf = new Map(started.map((each, i) => [each, figures[i]]));
   const described = new Map<string, DescribedPartition>();
   known.forEach((each, i) => {

@@ -23,6 +23,7 @@ export async function queueFigures(
   { peers, nodeId, image }: { peers: PeersOf<"coordinator">; nodeId: NodeId; image(): MetadataImage },
   groupId: string,
   partitions: readonly TopicPartitionId[],
+  { countsOnly = false } = {},
 ): Promise<(QueueFigures | undefined)[]> {
   const byLeader = new Map<NodeId, TopicPartitionId[]>();
   for (const each of partitions) {
@@ -36,7 +37,9 @@ export async function queueFigures(
     try {
       for (let from = 0; from < led.length; from += PARTITIONS_PER_REQUEST) {
         const some = led.slice(from, from + PARTITIONS_PER_REQUEST);
-        const reply = await peers.broker(leader).describeSharePartitions({ groupId, partitions: some }, call);
+        const reply = await peers
+          .broker(leader)
+          .describeSharePartitions({ groupId, partitions: some, countsOnly }, call);
         reply.partitions.forEach((each, i) => {
           if (each.errorCode === KafkaError.NONE && each.startOffset >= 0) figures.set(some[i]!, each);
         });

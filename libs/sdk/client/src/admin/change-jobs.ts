@@ -82,7 +82,6 @@ async function* jobsInStates(
   groupId: string,
   states: JobState[],
 ): AsyncGenerator<{ at: TopicPartition; offsets: number[] }> {
-  await ensureGroup(cluster, groupId);
   const partitions = await unfinishedPartitions(cluster, groupId);
   const ends = await listOffsets(cluster, partitions, "latest");
   for (const at of partitions) {

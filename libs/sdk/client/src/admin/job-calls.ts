@@ -12,15 +12,21 @@ import { shareCalls } from "../share/share-calls";
 import { partitionName, type TopicPartition } from "../topic-partition";
 import { describeShareGroups } from "./share-groups";
 
-/** Returns one page of the unfinished jobs that match `query`, from `at.offset` on, as ranges of offsets. */
+/**
+ * Returns one page of the unfinished jobs that match `query`, from `at.offset` on, as ranges of offsets. The partition must be from
+ * `describeShareGroupLags`, which has checked the topic's cached id.
+ */
 export function listRanges(
   cluster: Cluster,
   groupId: string,
   at: JobPosition,
   query: Pick<JobQuery, "states" | "rangesMax" | "idHashes">,
 ): Promise<JobList> {
+  let attempts = 0;
   return cluster.withCoordinator(groupId, async (ask) => {
-    const jobs = { ...(await addressOf(cluster, at)), ...query };
+    if (attempts++ > 0 || cluster.topic(at.topic)?.partitions[at.partition] === undefined)
+      await cluster.metadata([at.topic]);
+    const jobs = { ...addressOf(cluster, at), ...query };
     const [group] = (
       await ask(shareCalls.describeOffsets, {
         groups: [{ groupId, topics: [] }],
@@ -46,7 +52,9 @@ export async function changeOffsets(
     const [offset, ...furtherOffsets] = offsets.slice(outcomes.length, outcomes.length + CHANGED_JOBS_MAX);
     const at = { topic, partition, offset: offset! };
     const changed = await cluster.withCoordinator(groupId, async (ask) => {
-      const job = { action, ...(await addressOf(cluster, at)) };
+      // Without the current id, the request could name an earlier topic with the same name.
+      await cluster.metadata([topic]);
+      const job = { action, ...addressOf(cluster, at) };
       const send = async (tag: TaggedField) => {
         const response = await ask(shareCalls.alterOffsets, { groupId, topics: [], unknownTags: [tag] });
         // Apache Kafka ignores the tag, treats the request as a change of offsets, and returns this error.
@@ -79,9 +87,7 @@ export async function ensureGroup(cluster: Cluster, groupId: string): Promise<vo
   if (group!.state === "Dead") throw refused(`there is no share group ${groupId}`, KafkaError.GROUP_ID_NOT_FOUND);
 }
 
-async function addressOf(cluster: Cluster, { topic, partition, offset }: JobPosition) {
-  // Without the current id, the request could name an earlier topic with the same name.
-  await cluster.metadata([topic]);
+function addressOf(cluster: Cluster, { topic, partition, offset }: JobPosition) {
   const info = cluster.topic(topic);
   if (info?.partitions[partition] !== undefined) return { topicId: info.topicId, partition, offset };
   throw invalid(`there is no partition ${partitionName({ topic, partition })}, or this user may not describe it`);

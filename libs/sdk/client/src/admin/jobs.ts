@@ -12,7 +12,7 @@ import { count, invalid } from "../share/read-share-options";
 import type { TopicPartition } from "../topic-partition";
 import { ensureGroup, listRanges } from "./job-calls";
 import { readRecords } from "./read-records";
-import { describeShareGroupOffsets } from "./share-groups";
+import { describeShareGroupLags } from "./share-groups";
 
 const LIMIT = 100;
 const RANGES_MAX = 1_000;
@@ -24,7 +24,7 @@ export async function listJobs(cluster: Cluster, groupId: string, options: ListJ
   if (state !== undefined && !JOB_STATES.includes(state))
     throw invalid(`listJobs: state must be one of ${JOB_STATES.join(", ")}`);
   const jobIds = options.jobIds === undefined ? undefined : readJobIds(options.jobIds);
-  await ensureGroup(cluster, groupId);
+  if (jobIds?.length === 0) await ensureGroup(cluster, groupId);
   const jobs: QueuedJob[] = [];
   for await (const job of findJobs(cluster, groupId, { state, after, jobIds, limit })) {
     jobs.push(job);
@@ -67,21 +67,21 @@ export async function* findJobs(
   }
 }
 
-/** The partitions that have unfinished jobs, from that of `after` on. */
+/** The partitions that have unfinished jobs, from that of `after` on. Rejects if the group does not exist. */
 export async function unfinishedPartitions(
   cluster: Cluster,
   groupId: string,
   after?: JobPosition,
 ): Promise<TopicPartition[]> {
-  return (await describeShareGroupOffsets(cluster, groupId)).flatMap(
-    ({ topic, partition, startOffset, lag, error }) => {
-      const isBeforeCursor = after && (topic === after.topic ? partition < after.partition : topic < after.topic);
-      if (isBeforeCursor) return [];
-      if (error !== null) throw error as Error;
-      const hasUnfinishedJobs = startOffset >= 0 && lag !== 0;
-      return hasUnfinishedJobs ? { topic, partition } : [];
-    },
-  );
+  const lags = await describeShareGroupLags(cluster, groupId);
+  if (lags.length === 0) await ensureGroup(cluster, groupId);
+  return lags.flatMap(({ topic, partition, startOffset, lag, error }) => {
+    const isBeforeCursor = after && (topic === after.topic ? partition < after.partition : topic < after.topic);
+    if (isBeforeCursor) return [];
+    if (error !== null) throw error as Error;
+    const hasUnfinishedJobs = startOffset >= 0 && lag !== 0;
+    return hasUnfinishedJobs ? { topic, partition } : [];
+  });
 }
 
 /**
@@ -114,11 +114,11 @@ async function* jobsOf(
 ): AsyncGenerator<QueuedJob> {
   for (let index = 0, offset = 0; index < ranges.length;) {
     offset = Math.max(offset, ranges[index]!.firstOffset);
-    const read = await readRecords(cluster, { topic, partition, offset }, { bytesMax: READ_BYTES }).catch(
-      (error: unknown) => {
-        if (!isClientError(error, KafkaError.OFFSET_OUT_OF_RANGE)) throw error;
-      },
-    );
+    // Any read returns the whole batch of its first job.
+    const bytesMax = offset === ranges.at(-1)!.lastOffset ? 1 : READ_BYTES;
+    const read = await readRecords(cluster, { topic, partition, offset }, { bytesMax }).catch((error: unknown) => {
+      if (!isClientError(error, KafkaError.OFFSET_OUT_OF_RANGE)) throw error;
+    });
     for (const record of read?.records ?? []) {
       while (index < ranges.length && ranges[index]!.lastOffset < record.offset) index++;
       const range = ranges[index];

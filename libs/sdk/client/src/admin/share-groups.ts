@@ -1,6 +1,6 @@
 // Share groups and their offsets. Source: KIP-932, KIP-1226.
 import { compareText, KafkaError } from "@moldau/base";
-import type { DescribeShareGroupOffsetsResponsePartition } from "@moldau/protocol";
+import type { DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponsePartition } from "@moldau/protocol";
 import type { Admin, ShareGroupDescription, SharePartitionOffsets } from "../api";
 import { check, type KafkaClientError, refused } from "../client-error";
 import type { Cluster } from "../cluster";
@@ -56,11 +56,27 @@ export function describeShareGroupOffsets(
       topicName,
       partitions: list.map(({ partition }) => partition),
     }));
+  return describeOffsets(cluster, { groupId, topics: topics ?? null }, { includeQueueFigures: true });
+}
+
+/** The lag of each partition of a group. It costs the leaders less than the other figures, which are null. */
+export function describeShareGroupLags(cluster: Cluster, groupId: string): Promise<SharePartitionOffsets[]> {
+  return describeOffsets(cluster, { groupId, topics: null }, { includeQueueFigures: false });
+}
+
+function describeOffsets(
+  cluster: Cluster,
+  wanted: DescribeShareGroupOffsetsRequest["groups"][number],
+  { includeQueueFigures }: { includeQueueFigures: boolean },
+): Promise<SharePartitionOffsets[]> {
+  const { groupId } = wanted;
   return cluster.withCoordinator(groupId, async (ask) => {
-    const request = { groups: [{ groupId, topics: topics ?? null }], includeQueueFigures: true };
-    const [group] = (await ask(shareCalls.describeOffsets, request)).groups;
+    const [group] = (await ask(shareCalls.describeOffsets, { groups: [wanted], includeQueueFigures })).groups;
     if (group === undefined || group.errorCode === KafkaError.GROUP_ID_NOT_FOUND) return [];
     check(`offsets of share group ${groupId}`, group.errorCode, group.errorMessage);
+    // Requests for jobs name a topic by its cached id, which must not be that of an earlier topic with the same name.
+    for (const { topicName, topicId } of group.topics)
+      if (cluster.topic(topicName)?.topicId !== topicId) cluster.forgetTopic(topicName);
     return group.topics
       .flatMap(({ topicName, partitions }) => partitions.map((each) => offsetsOf(groupId, topicName, each)))
       .sort((a, b) => compareText(a.topic, b.topic) || a.partition - b.partition);

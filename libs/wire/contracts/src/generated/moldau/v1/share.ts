@@ -119,6 +119,8 @@ export interface AcquiredRange {
 export interface DescribeSharePartitionsRequest {
   groupId: string;
   partitions: TopicPartitionRef[];
+  /** The leader may omit the times and the used retention, for which it has to read the log. */
+  countsOnly?: boolean | undefined;
 }
 
 export interface DescribeSharePartitionsReply {
@@ -1005,7 +1007,7 @@ export const AcquiredRange: MessageFns<AcquiredRange> = {
 };
 
 function createBaseDescribeSharePartitionsRequest(): DescribeSharePartitionsRequest {
-  return { groupId: "", partitions: [] };
+  return { groupId: "", partitions: [], countsOnly: undefined };
 }
 
 export const DescribeSharePartitionsRequest: MessageFns<DescribeSharePartitionsRequest> = {
@@ -1015,6 +1017,9 @@ export const DescribeSharePartitionsRequest: MessageFns<DescribeSharePartitionsR
     }
     for (const v of message.partitions) {
       TopicPartitionRef.encode(v!, writer.uint32(18).fork()).join();
+    }
+    if (message.countsOnly !== undefined) {
+      writer.uint32(24).bool(message.countsOnly);
     }
     return writer;
   },
@@ -1046,6 +1051,14 @@ export const DescribeSharePartitionsRequest: MessageFns<DescribeSharePartitionsR
             }
 
             message.partitions.push(TopicPartitionRef.decode(reader, reader.uint32()));
+            continue;
+          }
+          case 3: {
+            if (tag !== 24) {
+              break;
+            }
+
+            message.countsOnly = reader.bool();
             continue;
           }
         }
