@@ -5,7 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { backoffMs, countText, KafkaError, timerMs } from "@moldau/base";
 import { forEachLimited } from "@moldau/timers";
 import { deadLetterTopicsInUse } from "./cluster/dead-letter-topics";
-import { REQUESTS_AT_ONCE, ignoring, type Target } from "./cluster/driver";
+import { ignoring, readerFor, REQUESTS_AT_ONCE, type Target } from "./cluster/driver";
 import { ACCESS_TYPES, attachedTo } from "./planner/extras";
 import { type Plan, plan, type PlanInput, stageOf, undeclaredOf } from "./planner/plan";
 import {
@@ -40,8 +40,9 @@ export async function planChanges(declared: readonly Resource[], target: Target,
   ];
   const observed = new Map<string, Observed>();
   const unread = new Set<string>();
+  const read = readerFor(subjects, target.drivers);
   await forEachLimited(subjects, REQUESTS_AT_ONCE, async (subject) => {
-    const found = await target.drivers[subject.type].read(subject.name, subject.declared).catch((error: unknown) => {
+    const found = await read(subject).catch((error: unknown) => {
       unread.add(keyOf(subject));
       const problems = options.failures ?? new Problems();
       problems.add(error, subject);

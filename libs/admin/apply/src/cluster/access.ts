@@ -7,7 +7,7 @@ import { dirname } from "node:path";
 import { aclMistake, KafkaError, quotaMistake, userMistake } from "@moldau/base";
 import type { AclFilter, Admin, ClientOptions } from "@moldau/client";
 import { aclName, aclOf, credentialOf, entityName, entityOf } from "../planner/names";
-import { type Change, fieldsFrom, keyOf, type Resource } from "../planner/resource";
+import { type Change, fieldsFrom, keyOf, type Observed, type Resource } from "../planner/resource";
 import { type Driver, ignoring, once, throwFirst } from "./driver";
 import { OWNERSHIP_TOPIC } from "./ownership-topic";
 
@@ -23,12 +23,17 @@ function rejectIfNew({ action }: Change, mistake: string | undefined): void {
   if (action === "create" && mistake !== undefined) throw new Error(mistake);
 }
 
+const observedUser = ({ id }: { id?: string }): Observed => ({ fields: {}, hidesSecret: true, revision: id });
+
 export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: ReadonlyMap<string, Resource>): Driver {
   const requireAlter = alterCheck(admin);
-  const list = async (users?: string[]) =>
-    (await admin.describeUserScramCredentials(users)).flatMap(({ user, credentials }) =>
-      credentials.map(({ mechanism }) => `${user} (${mechanism})`),
+  const describe = async (users?: string[]) =>
+    new Map(
+      (await admin.describeUserScramCredentials(users, { withIds: true })).flatMap(({ user, credentials }) =>
+        credentials.map((each) => [`${user} (${each.mechanism})`, observedUser(each)] as const),
+      ),
     );
+  const list = async (users?: string[]) => [...(await describe(users)).keys()];
   /** A new password replaces the former one for all mechanisms that the files do not declare separately. */
   async function mechanismsOf({ name, action }: Change) {
     const existing = action === "update" ? await list([credentialOf(name).user]) : [];
@@ -49,8 +54,9 @@ export function userDriver(admin: Admin, { sasl }: ClientOptions, resources: Rea
       const { user, mechanism } = credentialOf(name);
       const [result] = await admin.describeUserScramCredentials([user], { withIds: true });
       const found = result?.credentials.find((each) => each.mechanism === mechanism);
-      return found && { fields: {}, hidesSecret: true, revision: found.id };
+      return found && observedUser(found);
     },
+    readAll: describe,
     async check(change) {
       const { declared } = change;
       rejectIfNew(change, userMistake(credentialOf(change.name).user));
@@ -106,6 +112,10 @@ export function quotaDriver(admin: Admin): Driver {
       const [found] = await admin.describeClientQuotas(entityOf(name), { strict: true });
       return found && { fields: fieldsFrom(found.quotas) };
     },
+    async readAll() {
+      const all = await admin.describeClientQuotas({});
+      return new Map(all.map(({ entity, quotas }) => [entityName(entity), { fields: fieldsFrom(quotas) }]));
+    },
     async check(change) {
       rejectIfNew(change, quotaMistake(entityOf(change.name)));
       await write(change, true);
@@ -144,6 +154,10 @@ export function aclDriver(admin: Admin, { sasl }: ClientOptions): Driver {
         throw new Error("the cluster has no authorizer; enable one, or pass --dev to skip ACLs");
       const [found] = await admin.describeAcls(aclOf(name) as AclFilter, { withIds: true });
       return found && { fields: {}, revision: found.id };
+    },
+    async readAll() {
+      const all = await admin.describeAcls({}, { withIds: true });
+      return new Map(all.map((acl) => [aclName(acl), { fields: {}, revision: acl.id }]));
     },
     async check(change) {
       rejectIfNew(change, aclMistake(aclOf(change.name)));

@@ -2,7 +2,7 @@
 // without making it, and writes it. A topic's fields are `partitions`, `replicas` and its configuration keys. A change of
 // `replicas` starts a reassignment.
 import { hasCode, KafkaError, nearestName } from "@moldau/base";
-import type { Admin, ConfigEntry, TopicDescription } from "@moldau/client";
+import type { Admin, ConfigEntry, Reassignment, TopicDescription } from "@moldau/client";
 import { topicConfigDefinitions } from "@moldau/config";
 import { isInternalTopic } from "../files/expand";
 import { withReplicaCount } from "../planner/replicas";
@@ -19,11 +19,14 @@ const PROCESSING_LOG = "ksql_processing_log";
 const unlessMissing = ignoring(KafkaError.UNKNOWN_TOPIC_OR_PARTITION);
 
 export function topicDriver(admin: Admin): Driver {
+  // The list has the moves of all topics, so the topics that are read at the same time share one request.
+  let listing: Promise<Reassignment[] | undefined> | undefined;
   async function movesOf(name: string) {
-    const moves = await admin
+    listing ??= admin
       .listReassignments()
-      .catch(ignoring(KafkaError.CLUSTER_AUTHORIZATION_FAILED, KafkaError.UNSUPPORTED_VERSION));
-    return (moves ?? []).filter(({ topic }) => topic === name);
+      .catch(ignoring(KafkaError.CLUSTER_AUTHORIZATION_FAILED, KafkaError.UNSUPPORTED_VERSION))
+      .finally(() => (listing = undefined));
+    return ((await listing) ?? []).filter(({ topic }) => topic === name);
   }
 
   /** A partition that is being moved counts with the replicas that it will have. Different counts are joined by commas. */

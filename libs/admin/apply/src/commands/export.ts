@@ -6,7 +6,7 @@ import type { Admin } from "@moldau/client";
 import { stringify } from "yaml";
 import { forEachLimited } from "@moldau/timers";
 import { Connection, type Service, SERVICE_TITLES } from "../cluster/connection";
-import { REQUESTS_AT_ONCE } from "../cluster/driver";
+import { readerFor, REQUESTS_AT_ONCE } from "../cluster/driver";
 import { statusOf } from "../cluster/json-api";
 import { clusterTenants } from "../cluster/tenants";
 import { type Found, manifestsOf } from "../files/manifests";
@@ -41,10 +41,13 @@ export async function runExport(session: Session, words: readonly string[], flag
   try {
     const ownerships = flags.owner === undefined ? undefined : await connection.ownerships.read();
     const read = async (type: ResourceType, all: readonly string[]) => {
-      const names = all.filter((name) => ownerships?.get(keyOf({ type, name }))?.owner === flags.owner);
-      await forEachLimited(names, REQUESTS_AT_ONCE, async (name) => {
-        const observed = await connection.drivers[type].read(name);
-        if (observed) found.push({ type, name, ...observed });
+      const resources = all
+        .map((name) => ({ type, name }))
+        .filter((each) => ownerships?.get(keyOf(each))?.owner === flags.owner);
+      const readOne = readerFor(resources, connection.drivers);
+      await forEachLimited(resources, REQUESTS_AT_ONCE, async (resource) => {
+        const observed = await readOne(resource);
+        if (observed) found.push({ ...resource, ...observed });
       });
     };
     for (const type of RESOURCE_TYPES.filter(isWanted)) {
