@@ -179,7 +179,10 @@ describe("consumer instances", () => {
     await ok(`POST ${at}/positions/end`, partitions);
     await produce("manual", 4);
     expect(await values(at)).toEqual([4]);
-    await ok(`POST ${at}/positions`, { timestamps: [{ ...place, timestamp: "2000-01-01T00:00:00Z" }] });
+    const timestamps = ["2000", "2999"].map((year) => ({ ...place, timestamp: `${year}-01-01T00:00:00Z` }));
+    await ok(`POST ${at}/positions`, { timestamps });
+    expect(await ok(`GET ${at}/records?timeout=0`)).toEqual([]);
+    await ok(`POST ${at}/positions`, { timestamps: [timestamps[0], ...timestamps.toReversed()] });
     expect(await values(at, "max_bytes=1")).toEqual([1]);
     await ok(`DELETE ${at}/subscription`);
     expect([await ok(`GET ${at}/assignments`), await committed("manual")]).toEqual([{ partitions: [] }, [2]]);

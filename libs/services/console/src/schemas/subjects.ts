@@ -1,14 +1,13 @@
 // Subjects, their versions and their compatibility levels.
 import { compatibilityLevels, languages, type SchemaContent } from "@moldau/console-api";
 import { exampleOf } from "@moldau/schema-codecs";
-import { printJson, type Schema, SchemaRegistryError } from "@moldau/serdes";
+import { printJson, type Schema, SchemaRegistryError, type SchemaVersion } from "@moldau/serdes";
 import { HttpError, validateInput } from "@moldau/services-kit";
-import { forEachLimited } from "@moldau/timers";
 import { integerLike, nullable, stringEnum, Type } from "@moldau/validation";
 import { nonNegative, text } from "../input";
 import { filterOf, type Readers, sortedPageOf, type Writers } from "../pages/page";
 
-const REQUESTS_MAX = 16;
+const SCHEMAS_A_REQUEST = 200;
 const VERSIONS_MAX = 200;
 
 const versionInput = Type.Object({ subject: text, version: Type.Optional(nonNegative), message: Type.Optional(text) });
@@ -36,12 +35,16 @@ export const schemaReads: Readers<"subjects" | "schema" | "schema-example" | "co
     };
     const readLanguages = async () => {
       const found = new Map<string, string | undefined>();
-      await forEachLimited(subjects, REQUESTS_MAX, async (subject) => {
-        found.set(subject, languages[(await readRow(subject)).latest?.type ?? ""]);
-      });
+      for (let offset = 0; offset < subjects.length;) {
+        const path = `/schemas?subjectPrefix=:*:&latestOnly=true&offset=${offset}&limit=${SCHEMAS_A_REQUEST}`;
+        const schemas = await registry.request<SchemaVersion[]>("GET", path);
+        if (schemas.length === 0) break;
+        for (const { subject, schemaType = "AVRO" } of schemas) found.set(subject, languages[schemaType]);
+        offset += schemas.length;
+      }
       return found;
     };
-    // The languages cost a request for each subject, so they are read only for a filter that names one.
+    // The languages come with the texts of all subjects, so they are read only for a filter that names one.
     const wanted = filterOf(input);
     const namesLanguage =
       wanted.length > 2 && Object.values(languages).some((name) => name.toLowerCase().includes(wanted));

@@ -155,9 +155,15 @@ export const consumerOperations = [
     },
     async (instance, ctx) => {
       const positions: Position[] = [...(ctx.body.offsets ?? [])];
-      for (const each of ctx.body.timestamps ?? []) {
-        const [at] = await positionsAt(timeOf(each.timestamp), [each], instance, ctx);
-        positions.push(...(at!.offset >= 0 ? [at!] : await positionsAt("latest", [each], instance, ctx)));
+      // Of several times for one partition, the last counts.
+      const timed = new Map(
+        (ctx.body.timestamps ?? []).map((each) => [partitionName(each), { ...each, ms: timeOf(each.timestamp) }]),
+      );
+      for (const [ms, wanted] of Map.groupBy(timed.values(), (each) => each.ms)) {
+        const found = await positionsAt(ms, wanted, instance, ctx);
+        const beyond = found.filter(({ offset }) => offset < 0);
+        for (const each of found) if (each.offset >= 0) positions.push(each);
+        if (beyond.length > 0) positions.push(...(await positionsAt("latest", beyond, instance, ctx)));
       }
       instance.seek(positions);
     },
