@@ -28,6 +28,8 @@
 //   npm run bench -- power-loss …     power-loss/run.ts: how long librdkafka waits for a gateway or a Kafka broker that stops responding
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 //   npm run bench -- test-cluster …   workloads/test-cluster.ts: the start of moldau test-cluster with these flags, a reset, a new group
+//   npm run bench -- http …           http/run.ts: a consumer of the REST proxy, and the console's search beside kcat with grep
+//   npm run bench -- sweep …          sweep/run.ts: each command and HTTP route, at a usual size and at ten times that
 //   npm run bench -- kafkajs …        kafkajs/run.ts: the same program with moldau/kafkajs and with kafkajs
 //   npm run bench -- discovery …      client-discovery.ts: the share of a gateway's CPU time that finding producers takes
 import { spawn } from "node:child_process";
@@ -73,6 +75,8 @@ const others = {
   "test-cluster": "workloads/test-cluster.ts",
   kafkajs: "kafkajs/run.ts",
   discovery: "client-discovery.ts",
+  http: "http/run.ts",
+  sweep: "sweep/run.ts",
 };
 const [script, args] = first in others ? [others[first], rest] : ["main.ts", process.argv.slice(2)];
 const path = join(dirname(fileURLToPath(import.meta.url)), script);

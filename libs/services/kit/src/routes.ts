@@ -1,3 +1,4 @@
+import { channel } from "node:diagnostics_channel";
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import createRouter from "find-my-way";
 import { denialAuditor } from "./audit";
@@ -73,6 +74,8 @@ export function createHandler(options: HandlerOptions): Handler {
   const { contentType = JSON_TYPE } = options;
   const { log, tracing } = options.telemetry ?? {};
   const find = finderOf(options.routes);
+  // `npm run bench -- sweep` learns here which routes exist.
+  channel("moldau.http.routes").publish(options.routes);
   const auditDenial = denialAuditor(log);
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     const startMs = performance.now();

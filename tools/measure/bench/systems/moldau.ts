@@ -53,7 +53,7 @@ export class Moldau implements System {
     const env = { ...process.env };
     if (this.profiles !== undefined) {
       env.CPU_PROFILE_DIR = this.profiles;
-      env.NODE_OPTIONS = `--require ${join(__dirname, "../cpu-profile.cjs")}`;
+      env.NODE_OPTIONS = `${env.NODE_OPTIONS ?? ""} --require ${join(__dirname, "../cpu-profile.cjs")}`;
     }
     this.stopping = false;
     const child = start(process.execPath, args, { stdio: ["ignore", "ignore", "pipe"], env });
