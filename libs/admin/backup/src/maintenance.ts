@@ -2,7 +2,8 @@
 import { assert } from "@moldau/base";
 import type { CallOptions, ObjectStore } from "@moldau/object-store";
 import { readCheckpoint, readSnapshot, snapshotNumbers, snapshotPath } from "./format/documents";
-import { readRecordFile, snapshotOfPath } from "./format/record-files";
+import { readBatches, snapshotOfPath } from "./format/record-files";
+import { checkedCountOf } from "./format/saved-batches";
 import { filesOf, recordsIn, type SnapshotSummary, summaryOf } from "./format/snapshot";
 import { DamagedFileError, StoredFiles } from "./format/stored-files";
 import { forEachAbortable, progressOf, sum, type Watcher } from "./work";
@@ -18,7 +19,7 @@ export async function listSnapshots(
   return { snapshots, unfinished: (await readCheckpoint(store, numbers.at(-1), call))?.number ?? null };
 }
 
-/** Reads every record of a snapshot, the newest by default, as a restore would. */
+/** Reads every record of a snapshot, the newest by default. */
 export async function verifySnapshot(
   store: ObjectStore,
   options: Watcher & { snapshot?: number } = {},
@@ -30,8 +31,7 @@ export async function verifySnapshot(
   const damaged: { path: string; problem: string }[] = [];
   await forEachAbortable(files, options, async (file, signal) => {
     try {
-      let count = 0;
-      for await (const records of readRecordFile(stored, file, { signal })) count += records.length;
+      const count = sum(await readBatches(stored, file, { signal }), checkedCountOf);
       if (count !== file.records) damaged.push({ path: file.path, problem: `has ${count} of ${file.records} records` });
     } catch (error) {
       if (!(error instanceof DamagedFileError)) throw error;

@@ -17,4 +17,4 @@ export {
   type Workload,
 } from "@moldau/health";
 export { type RestoredCluster, reviewWorkloads, textRecordOf } from "./review";
-export { secretsOfRecord } from "./record-secrets";
+export { isLikeConnectKey, secretsOfRecord } from "./record-secrets";

@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { decrypt, deriveKey, encrypt, KEY_LENGTH_MIN, SALT_BYTES } from "@moldau/config";
 import { secretsOfRecord } from "@moldau/workloads";
 import { BackupError } from "../backup-error";
-import type { SavedRecord } from "./record-files";
+import type { SavedRecord } from "./saved-batches";
 import type { Encryption, Snapshot } from "./snapshot";
 
 const HEADER = "moldau.sealed.value";

@@ -49,7 +49,8 @@ export class StoredFiles {
   async read(file: RecordFile, { signal }: CallOptions): Promise<Buffer> {
     const damage = this.damageOf(file);
     if (damage) throw damage;
-    const bytes = await this.store.get(this.entryOf(file)!.key, { signal });
+    const range = { offset: 0, length: file.bytes };
+    const bytes = await this.store.get(this.entryOf(file)!.key, { range, into: new ArrayBuffer(file.bytes), signal });
     if (bytes === undefined) throw new DamagedFileError(file.path, "is missing");
     return bytes;
   }

@@ -2,89 +2,71 @@
 // the original producer. A record that the topic once accepted can therefore be too large in lz4. Such a record is sent in a
 // stronger codec, and if that is not enough, the topic's limits are raised for the duration of the restore.
 import { hasCode, KafkaError } from "@moldau/base";
-import { type Admin, type ClientOptions, createProducer, type Producer, type TopicPartitionName } from "@moldau/client";
+import {
+  type Admin,
+  type ClientOptions,
+  type ClientParts,
+  createClientParts,
+  type TopicPartitionName,
+} from "@moldau/client";
 import { Codec } from "@moldau/record-batch";
 import { BackupError, unless } from "../backup-error";
 import { AS_RESTORE, valuesOf } from "../configs";
-import { BATCH_BYTES_MAX, batchOf, type SavedRecord, sizeOf } from "../format/record-files";
+import { countOf, partOf } from "../format/saved-batches";
 import { nameOf } from "../partition-reader";
 import { pollUntil, type Watcher } from "../work";
 
-/** The codecs, from the fastest to the one that fewest clients can read. */
-const CODECS = ["lz4", "gzip", "zstd"] as const;
-type CodecName = (typeof CODECS)[number];
+/** Fewer clients can read zstd. */
+const STRONGER_CODECS = [Codec.gzip, Codec.zstd];
 
 /**
  * The temporary configuration of a topic with a record that is too large in every codec. The topic's own values replace
  * it after the restore.
  */
 export const FOR_OVERSIZED_RECORDS = { "segment.bytes": String(1024 ** 3), "compression.type": "producer" };
-/** More than a batch's header and a codec's framing take. */
-const BATCH_OVERHEAD_BYTES = 256;
-/** No codec enlarges incompressible data by a larger factor. */
-const GROWTH_MAX = 1.02;
 
 export class RecordWriter {
-  private readonly producers = new Map<CodecName, Producer>();
+  readonly producer: ReturnType<ClientParts["producer"]>;
   private readonly limits = new Map<string, Promise<number>>();
   private readonly enlarged = new Set<string>();
 
   constructor(
     private readonly admin: Admin,
     private readonly options: Watcher & { client: ClientOptions },
-  ) {}
-
-  producer(compression: CodecName = "lz4"): Producer {
-    let producer = this.producers.get(compression);
-    // A saved batch becomes one batch of the producer, which splits it if it is too large.
-    producer ??= createProducer({
-      ...this.options.client,
-      compression,
-      lingerMs: 1,
-      batchBytesMax: 4 * BATCH_BYTES_MAX,
-    });
-    this.producers.set(compression, producer);
-    return producer;
+  ) {
+    this.producer = createClientParts(options.client).producer({ compression: "lz4" }, {});
   }
 
-  /** A record that may be rejected is sent alone, so that the records after it cannot pass it and leave a hole. */
-  async write(at: TopicPartitionName, records: readonly SavedRecord[], signal: AbortSignal): Promise<void> {
-    const limit = await this.limitOf(at.topic);
-    let from = 0;
-    for (const [index, record] of records.entries()) {
-      if (sizeOf(record) * GROWTH_MAX + BATCH_OVERHEAD_BYTES <= limit) continue;
-      await this.send(at, records.slice(from, index));
-      await this.writeLarge(at, record, limit, signal);
-      from = index + 1;
-    }
-    await this.send(at, records.slice(from));
-  }
-
-  async close(): Promise<void> {
-    await Promise.allSettled([...this.producers.values()].map((producer) => producer.close()));
-  }
-
-  private async writeLarge(
-    at: TopicPartitionName,
-    record: SavedRecord,
-    limit: number,
-    signal: AbortSignal,
-  ): Promise<void> {
+  /** Sends a batch without gaps. One that is too large is sent in halves, one after the other, so that a failure leaves no hole. */
+  async write(at: TopicPartitionName, batch: Uint8Array, signal: AbortSignal): Promise<void> {
     signal.throwIfAborted();
-    const { codec, bytes } = codecFor(record, limit);
-    const trySend = () =>
-      unless(
-        this.send(at, [record], codec).then(() => true),
-        KafkaError.MESSAGE_TOO_LARGE,
-        KafkaError.RECORD_LIST_TOO_LARGE,
-      );
+    const limit = await this.limitOf(at.topic);
+    const count = countOf(batch);
+    if (count === 1) return this.writeSingle(at, fitting(batch, limit), signal);
+    if (batch.length <= limit && (await this.trySend(at, batch))) return;
+    const half = count >> 1;
+    await this.write(at, partOf(batch, { from: 0, to: half }), signal);
+    await this.write(at, partOf(batch, { from: half, to: count }), signal);
+  }
+
+  close(): Promise<void> {
+    return this.producer.close();
+  }
+
+  private async writeSingle(at: TopicPartitionName, batch: Uint8Array, signal: AbortSignal): Promise<void> {
+    const trySend = () => this.trySend(at, batch);
     if (await trySend()) return;
     // The partition's leader learns of the new limits a moment after the controller.
     const timeoutMs = this.options.client.timeoutMs;
     if ((await this.enlarge(at.topic)) && (await pollUntil(trySend, { timeoutMs, signal }))) return;
     throw new BackupError(
-      `${nameOf(at)} has a record of ${bytes} bytes, which this cluster rejects; raise the topic's max.message.bytes and segment.bytes, and run the same command again`,
+      `${nameOf(at)} has a record of ${batch.length} bytes, which this cluster rejects; raise the topic's max.message.bytes and segment.bytes, and run the same command again`,
     );
+  }
+
+  /** Returns undefined if the batch is too large. A topic may compress it differently, so only its leader can tell. */
+  private trySend(at: TopicPartitionName, batch: Uint8Array): Promise<object | undefined> {
+    return unless(this.producer.sendEncoded(at, batch), KafkaError.MESSAGE_TOO_LARGE, KafkaError.RECORD_LIST_TOO_LARGE);
   }
 
   /** Returns false if the cluster does not allow it. */
@@ -103,17 +85,6 @@ export class RecordWriter {
     return true;
   }
 
-  private async send(
-    { topic, partition }: TopicPartitionName,
-    records: readonly SavedRecord[],
-    codec?: CodecName,
-  ): Promise<void> {
-    if (records.length === 0) return;
-    await this.producer(codec).sendAll(
-      records.map(({ key, value, headers, timestampMs }) => ({ topic, partition, key, value, headers, timestampMs })),
-    );
-  }
-
   /** The size of the largest batch that the topic accepts while it is filled. */
   private limitOf(topic: string): Promise<number> {
     let limit = this.limits.get(topic);
@@ -126,13 +97,13 @@ export class RecordWriter {
   }
 }
 
-/** The first codec in which the record fits, or else the one that makes it smallest. */
-function codecFor(record: SavedRecord, limit: number): { codec: CodecName; bytes: number } {
-  let best = { codec: "lz4" as CodecName, bytes: Infinity };
-  for (const codec of CODECS) {
-    const bytes = batchOf([record], Codec[codec]).length;
-    if (bytes < best.bytes) best = { codec, bytes };
-    if (bytes <= limit) break;
+/** A batch of one record in the first codec in which it fits, or else in the one that makes it smallest. */
+function fitting(batch: Uint8Array, limit: number): Uint8Array {
+  let best = batch;
+  for (const codec of STRONGER_CODECS) {
+    if (best.length <= limit) break;
+    const other = partOf(batch, { from: 0, to: 1 }, codec);
+    if (other.length < best.length) best = other;
   }
   return best;
 }

@@ -139,7 +139,7 @@ export async function restore(
       await forEachAbortable(missing, options, (topic) => createTopic(admin, topic, temporary, options));
       const advance = progressOf(options, recordsIn(filesOf(plan.topics)));
       await writeRecordsAndOffsets({ admin, writer, reader, stored, unseal, advance }, plan, options);
-      await writer.producer().send({ ...marker, value: "all records are verified" });
+      await writer.producer.send({ ...marker, value: "all records are verified" });
     }
     // The services reject their topics until those are compacted, so no connector or query can start before this.
     await appendRecords({ admin, writer }, plan, appends);
@@ -216,9 +216,10 @@ async function createTopic(
 /** Restores the partitions, which translates the groups' offsets in `plan` in place, and then commits those offsets. */
 async function writeRecordsAndOffsets(restoring: Restoring, plan: Snapshot, options: RestoreOptions): Promise<void> {
   const partitions = plan.topics.flatMap(({ name: topic, partitions, configs }) =>
-    partitions.map(({ files }, partition) => ({
+    partitions.map(({ files, hasConnectors }, partition) => ({
       at: { topic, partition },
       files,
+      hasConnectors,
       isTiered: configs["remote.storage.enable"]?.toLowerCase() === "true",
       positions: [] as { offset: number }[],
     })),
@@ -267,7 +268,7 @@ async function appendRecords(
     if (!records) continue;
     const at = { topic, partition: 0 };
     const appended = (await offsetOf(admin, at, "latest")) - recordsIn(partitions[0]!.files);
-    for (const record of records.slice(appended)) await writer.producer().send({ ...at, ...record });
+    for (const record of records.slice(appended)) await writer.producer.send({ ...at, ...record });
   }
 }
 

@@ -2,10 +2,12 @@ import { hasCode, KafkaError } from "@moldau/base";
 import { ConnectConfigKey } from "@moldau/extensions";
 import type { Admin, TopicPartitionName } from "@moldau/client";
 import type { ObjectStore } from "@moldau/object-store";
-import { recordSha256, type SavedRecord, writeRecordFiles } from "../format/record-files";
+import { recordSha256, writeRecordFiles } from "../format/record-files";
+import type { SavedRecord } from "../format/saved-batches";
 import type { Sealer } from "../format/secrets";
 import type { RecordFile, SavedPartition } from "../format/snapshot";
 import { offsetOf, type PartitionReader } from "../partition-reader";
+import { repack } from "./repack";
 
 export interface Saving {
   admin: Admin;
@@ -58,11 +60,10 @@ async function save(saving: Saving, { at, endOffset, saved }: PartitionToSave, s
     }
     return sealed?.record ?? record;
   }
-  async function* read(range: { from: number; to: number }) {
-    for await (const records of reader.read(at, range, signal)) yield records.map(withoutSecrets);
+  function copy(from: number, to: number) {
+    const batches = repack(reader.readBatches(at, { from, to }, signal), { at, from, to }, withoutSecrets);
+    return writeRecordFiles(store, batches, { snapshot, at, fileBytes, signal });
   }
-  const copy = (from: number, to: number) =>
-    writeRecordFiles(store, read({ from, to }), { snapshot, at, fileBytes, signal });
   const isStillThere = async ({ lastOffset, lastRecordSha256 }: RecordFile): Promise<boolean> => {
     let found = false;
     for await (const [record] of reader.read(

@@ -3,6 +3,7 @@ import type { OnReadOpts, Socket } from "node:net";
 import type { Admin, TopicDescription } from "./admin";
 import type { ClientOptions } from "./common";
 import type { GroupMember, GroupProtocol } from "./group-member";
+import type { TopicPartitionName } from "./outcomes";
 import type { PartitionReader, PartitionReaders, PartitionReadersOptions } from "./partition-readers";
 import type {
   DeliveryListener,
@@ -12,12 +13,15 @@ import type {
   TransactionalProducer,
   TransactionalProducerOptions,
 } from "./producing";
-import type { IncomingRecord } from "./records";
+import type { IncomingRecord, RecordPlace } from "./records";
 
 /** The parts of a client, which share their connections and metadata. Closing one part closes the connections of all. */
 export interface ClientParts {
   readonly admin: Admin;
-  producer(options: Omit<ProducerOptions, keyof ClientOptions>, hooks: ProducerHooks): Producer & ProducerQueue;
+  producer(
+    options: Omit<ProducerOptions, keyof ClientOptions>,
+    hooks: ProducerHooks,
+  ): Producer & ProducerQueue & EncodedSender;
   transactionalProducer(
     options: Omit<TransactionalProducerOptions, keyof ClientOptions>,
     hooks: ProducerHooks,
@@ -87,6 +91,11 @@ export interface ProducerHooks {
   onResponse?(response: { logAppendTimeMs: number; logStartOffset: number }): void;
 }
 
+export interface EncodedSender {
+  /** Sends a record batch without gaps, which is written whole or not at all. Resolves with its first offset. */
+  sendEncoded(at: TopicPartitionName, batch: Uint8Array): Promise<RecordPlace>;
+}
+
 export interface FetchHooks {
   /** `fetch.min.bytes`. Default: 1. */
   fetchBytesMin?: number | undefined;
@@ -105,6 +114,8 @@ export interface BatchReader extends PartitionReader {
   readBatch(recordsMax: number): IncomingRecord[];
   /** Whether `readBatch` has stopped before that end. */
   readonly isWithinBatch: boolean;
+  /** Works like `read`, but returns the next record batch as it is stored, which may begin before `position`. */
+  readEncoded(): Uint8Array | undefined;
 }
 
 /** Works like `GroupProtocol`, for a member that offers several protocols, of which the coordinator selects one. */

@@ -85,11 +85,23 @@ export function takeFrom(
     const fetched = partition.buffered[0]!;
     const record = fetched.read();
     partition.position = fetched.position;
-    if (record !== undefined) {
-      records.push(record);
-    } else {
-      partition.buffered.shift();
-      partition.bufferedBytes -= fetched.bytes;
-    }
+    if (record !== undefined) records.push(record);
+    else dropOldestResponse(partition);
   }
+}
+
+/** Takes the next fetched batch of one partition, without decoding it. */
+export function takeEncodedFrom(partition: AssignedPartition): Uint8Array | undefined {
+  while (partition.buffered.length > 0) {
+    const fetched = partition.buffered[0]!;
+    const batch = fetched.readEncoded();
+    partition.position = fetched.position;
+    if (batch !== undefined) return batch;
+    dropOldestResponse(partition);
+  }
+  return undefined;
+}
+
+function dropOldestResponse(partition: AssignedPartition): void {
+  partition.bufferedBytes -= partition.buffered.shift()!.bytes;
 }

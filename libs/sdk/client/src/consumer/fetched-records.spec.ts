@@ -33,6 +33,17 @@ it("skips records before the requested offset, and an incomplete last batch", ()
   expect([fetched.position, fetched.endOffset]).toEqual([3, 3]);
 });
 
+it("returns whole batches, beginning with that of the next record, and none that is aborted or damaged", () => {
+  const [first, second] = [batch(0, ["a", "b"]), batch(4, ["c"])];
+  const damaged = batch(5, ["d"]).with(-2, 0);
+  const bytes = Buffer.concat([first, batch(2, ["aborted"], 7), marker("abort", 7, 3), second, damaged]);
+  const fetched = new FetchedRecords({ ...at, bytes, fromOffset: 0, aborted: [{ producerId: 7, firstOffset: 2 }] });
+  fetched.read();
+  expect([fetched.readEncoded(), fetched.position]).toEqual([Buffer.from(first), 2]);
+  expect([fetched.readEncoded(), fetched.position]).toEqual([Buffer.from(second), 5]);
+  expect(() => fetched.readEncoded()).toThrow("checksum");
+});
+
 it("skips markers and aborted records, and ends behind them", () => {
   const bytes = Buffer.concat([
     batch(0, ["mine"], 7),

@@ -119,32 +119,47 @@ export class FetchedRecords {
     }
   }
 
+  /** Works like `read`, but returns the whole batch of the next record, as it is stored. */
+  readEncoded(): Uint8Array | undefined {
+    const open = this.cursor && this.position <= lastOffset(this.cursor.header) && this.batches[this.next - 1];
+    this.cursor = undefined;
+    const batch = open || this.nextBatch();
+    this.position = batch ? lastOffset(batch.header) + 1 : this.endOffset;
+    return batch && this.options.bytes.subarray(batch.position, batch.position + batch.header.sizeBytes);
+  }
+
   private view(start: number, length: number): Buffer | null {
     return length < 0 ? null : new BufferView(this.memory!, this.memoryOffset + start, length);
   }
 
   /** Opens the next batch with records to return; false if there is none. */
   private open(): boolean {
+    const batch = this.nextBatch();
+    if (batch === undefined) return false;
+    try {
+      const { bytes, decompressedBytesMax: maxBytes } = this.options;
+      this.cursor = cursorOf(bytes, batch.position, { decompress: decompressToBuffer, maxBytes }, batch.header);
+      this.memory = this.cursor.bytes.buffer;
+      this.memoryOffset = this.cursor.bytes.byteOffset;
+    } catch (error) {
+      this.next--;
+      throw error;
+    }
+    return true;
+  }
+
+  private nextBatch(): BatchAt | undefined {
     while (this.next < this.batches.length) {
-      const { header, position } = this.batches[this.next]!;
+      const batch = this.batches[this.next]!;
+      const { header, position } = batch;
       if (!checkCrc(this.options.bytes, position, header)) {
         throw new CorruptBatchError(`the batch at offset ${header.baseOffset} does not match its checksum`);
       }
       this.next++;
       this.leaderEpoch = header.partitionLeaderEpoch;
-      if (this.shouldSkip(header, position)) continue;
-      try {
-        const { bytes, decompressedBytesMax: maxBytes } = this.options;
-        this.cursor = cursorOf(bytes, position, { decompress: decompressToBuffer, maxBytes }, header);
-        this.memory = this.cursor.bytes.buffer;
-        this.memoryOffset = this.cursor.bytes.byteOffset;
-      } catch (error) {
-        this.next--;
-        throw error;
-      }
-      return true;
+      if (!this.shouldSkip(header, position)) return batch;
     }
-    return false;
+    return undefined;
   }
 
   /** Whether to skip a batch: a marker, an aborted one, or one that was already read. */

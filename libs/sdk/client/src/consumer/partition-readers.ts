@@ -14,7 +14,7 @@ import { Cluster } from "../cluster";
 import { readOptions } from "../options";
 import { partitionName } from "../topic-partition";
 import { type AssignedPartition, assignedPartition, rewind } from "./assigned-partition";
-import { PARTITION_BYTES_MAX, takeFrom } from "./fair-share";
+import { PARTITION_BYTES_MAX, takeEncodedFrom, takeFrom } from "./fair-share";
 import { Fetcher, fetcherOptionsOf, unreadable } from "./fetcher";
 
 const OPTIONS = [
@@ -94,6 +94,18 @@ export class SharedFetcher implements BatchReaders {
     return records;
   }
 
+  readEncoded(partition: AssignedPartition): Uint8Array | undefined {
+    if (partition.start !== undefined) throw this.errors.get(partition)!;
+    const { bufferedBytes } = partition;
+    try {
+      return takeEncodedFrom(partition);
+    } catch (error) {
+      throw unreadable(partition, partition.position, error);
+    } finally {
+      if (partition.bufferedBytes < bufferedBytes) this.fetchSoon();
+    }
+  }
+
   remove(partition: AssignedPartition): void {
     const name = partitionName(partition);
     if (this.partitions.get(name) === partition) this.partitions.delete(name);
@@ -166,6 +178,10 @@ class Reader implements BatchReader {
 
   read(recordsMax: number): IncomingRecord[] {
     return this.shared.read(this.partition, recordsMax);
+  }
+
+  readEncoded(): Uint8Array | undefined {
+    return this.shared.readEncoded(this.partition);
   }
 
   get isWithinBatch(): boolean {

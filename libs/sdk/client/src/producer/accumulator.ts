@@ -1,4 +1,5 @@
 // Collects records in batches for each partition, in the order in which they were sent. No clock and no I/O.
+import type { EncodedBatch } from "./encoded-batch";
 import { PackedRecords } from "./packed-records";
 import { mayShareBatch, type PendingRecord } from "./pending-record";
 
@@ -100,7 +101,9 @@ export class Accumulator {
     this.bytes += record.bytes;
     this.active.add(queue);
     const last = queue.batches.at(-1);
-    const mayJoin = last !== undefined && !last.sealed && !(record instanceof PackedRecords);
+    const isPacked = record instanceof PackedRecords;
+    const isEncoded = !isPacked && record.encoded !== undefined;
+    const mayJoin = last !== undefined && !last.sealed && !isPacked && !isEncoded;
     if (mayJoin && last.bytes + record.bytes <= batchBytesMax) this.unpack(last);
     if (mayJoin && last.bytes + record.bytes <= batchBytesMax && mayShareBatch(last.records[0]!.call, record.call)) {
       last.records.push(record);
@@ -108,7 +111,7 @@ export class Accumulator {
       return last.bytes >= this.lingerBytesMax;
     }
     if (last !== undefined) last.sealed = true;
-    queue.batches.push({ ...newBatch([record], nowMs), isAlone });
+    queue.batches.push({ ...newBatch([record], nowMs), isAlone, sealed: isEncoded });
     return true;
   }
 
@@ -228,13 +231,18 @@ export function packedOf({ records }: Batch): PackedRecords | undefined {
   return records[0] instanceof PackedRecords ? records[0] : undefined;
 }
 
+/** The batch as the program has encoded it, if it came from `sendEncoded`. */
+export function givenOf({ records: [first] }: Batch): EncodedBatch | undefined {
+  return first instanceof PackedRecords ? undefined : first!.encoded;
+}
+
 /** Returns a batch's records. If they were packed, the caller must replace them with the result. */
 export function recordsOf(batch: Batch): PendingRecord[] {
   return packedOf(batch)?.unpack() ?? (batch.records as PendingRecord[]);
 }
 
 export function countOf(batch: Batch): number {
-  return packedOf(batch)?.listeners.length ?? batch.records.length;
+  return packedOf(batch)?.listeners.length ?? givenOf(batch)?.recordCount ?? batch.records.length;
 }
 
 function newBatch(records: Entry[], createdMs: number): Batch {

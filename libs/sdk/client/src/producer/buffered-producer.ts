@@ -7,12 +7,14 @@ import { withinOrThrow } from "@moldau/timers";
 import type {
   ClientMetric,
   DeliveryListener,
+  EncodedSender,
   Producer,
   ProducerHooks,
   ProducerOptions,
   ProducerQueue,
   RecordPlace,
   RecordToSend,
+  TopicPartitionName,
 } from "../api";
 import { trailingOptionsError } from "../check-options";
 import { activeTraceparent, isTracingEnabled } from "../opentelemetry";
@@ -23,6 +25,7 @@ import { SendSpan, withTrace } from "../spans";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator, packedOf } from "./accumulator";
 import { BatchMemory } from "./batch-memory";
+import { EncodedBatch } from "./encoded-batch";
 import { ForwardedTraces } from "./forwarded-traces";
 import { deduplicationProblem, isDeduplicated } from "./job-id";
 import { Outstanding } from "./outstanding";
@@ -59,7 +62,7 @@ interface TopicState {
   waiting: ProducerRecord[] | undefined;
 }
 
-export class BufferedProducer implements Producer, ProducerQueue {
+export class BufferedProducer implements Producer, ProducerQueue, EncodedSender {
   /** An estimate of the memory of all unacknowledged records, including their objects. */
   pendingBytes = 0;
   private readonly accumulator: Accumulator;
@@ -214,6 +217,14 @@ export class BufferedProducer implements Producer, ProducerQueue {
     const plain = isPlain(record) ? record : asPlain(record);
     if (plain && this.pack(plain, listener)) return;
     this.accept(readRecord(record, this.memory), listener, undefined);
+  }
+
+  sendEncoded({ topic, partition }: TopicPartitionName, batch: Uint8Array): Promise<RecordPlace> {
+    return new Promise((onAcknowledged, onFailed) => {
+      if (this.closed !== undefined) throw closedError();
+      const read = { topic, partition, draft: {}, encoded: new EncodedBatch(batch) };
+      this.accept(read, { onAcknowledged, onFailed }, undefined);
+    });
   }
 
   guard(objection: () => Error | undefined): void {

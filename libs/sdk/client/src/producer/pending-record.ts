@@ -1,5 +1,6 @@
 import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordPlace } from "../api";
+import type { EncodedBatch } from "./encoded-batch";
 
 /** See `ProducerHooks.callOf`. */
 export interface SendCall {
@@ -13,6 +14,8 @@ export function mayShareBatch(a: SendCall | undefined, b: SendCall | undefined):
 
 export interface PendingRecord {
   draft: RecordDraft;
+  /** Takes the place of `draft`. It shares its batch with no other record. */
+  encoded?: EncodedBatch | undefined;
   /** Bytes counted against the limits. */
   bytes: number;
   /** The deadline of `send`, by the sender's clock. */

@@ -1,5 +1,6 @@
 import { estimateRecordBytes, type RecordDraft } from "@moldau/record-batch";
 import type { DeliveryListener, RecordPlace } from "../api";
+import type { EncodedBatch } from "./encoded-batch";
 import type { JobIdentity } from "./job-id";
 import type { PendingRecord, SendCall } from "./pending-record";
 import type { ReadRecord } from "./read-record";
@@ -15,6 +16,7 @@ export class ProducerRecord implements PendingRecord {
   readonly topic: string;
   readonly partition: number | undefined;
   readonly draft: RecordDraft;
+  readonly encoded: EncodedBatch | undefined;
   readonly bytes: number;
   readonly isDelayed: boolean;
   readonly job: JobIdentity | undefined;
@@ -25,7 +27,7 @@ export class ProducerRecord implements PendingRecord {
   private isOpen = true;
 
   constructor(
-    { topic, partition, draft, isDelayed, job }: ReadRecord,
+    { topic, partition, draft, encoded, isDelayed, job }: ReadRecord,
     readonly deadlineMs: number,
     /** The flush that waits for it; see `Outstanding`. */
     readonly epoch: number,
@@ -35,9 +37,10 @@ export class ProducerRecord implements PendingRecord {
     this.topic = topic;
     this.partition = partition;
     this.draft = draft;
+    this.encoded = encoded;
     this.isDelayed = isDelayed === true;
     this.job = job;
-    this.bytes = estimateRecordBytes(draft);
+    this.bytes = encoded?.bytes.length ?? estimateRecordBytes(draft);
   }
 
   resolve(at: RecordPlace): void {

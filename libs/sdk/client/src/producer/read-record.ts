@@ -4,6 +4,7 @@ import type { RecordDraft } from "@moldau/record-batch";
 import type { RecordToSend } from "../api";
 import { KafkaClientError } from "../client-error";
 import { type BatchMemory, isRecycled } from "./batch-memory";
+import type { EncodedBatch } from "./encoded-batch";
 import { headersOf, type JobIdentity, readJobIdentity } from "./job-id";
 
 /** A record from the program, after validation and conversion. */
@@ -12,6 +13,7 @@ export interface ReadRecord {
   /** Undefined if the producer chooses the partition. */
   readonly partition: number | undefined;
   readonly draft: RecordDraft;
+  readonly encoded?: EncodedBatch;
   /** The record has `delayMs`, which not every cluster supports. */
   readonly isDelayed?: true;
   readonly job?: JobIdentity | undefined;

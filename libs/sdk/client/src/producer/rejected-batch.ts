@@ -3,7 +3,7 @@ import { KafkaError } from "@moldau/base";
 import { readOriginalOffset } from "@moldau/extensions";
 import type { ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
 import { Codec } from "@moldau/record-batch";
-import { type Batch, countOf, recordsOf } from "./accumulator";
+import { type Batch, countOf, givenOf, recordsOf } from "./accumulator";
 import type { PendingRecord } from "./pending-record";
 
 type Rejection = Pick<ProduceResponsePartitionProduceResponse, "errorCode" | "errorMessage" | "recordErrors">;
@@ -26,6 +26,7 @@ const RECORD_ERRORS: readonly number[] = [KafkaError.INVALID_RECORD, KafkaError.
  */
 export function blameRecords(batch: Batch, rejection: Rejection): Blame | undefined {
   const { errorCode, errorMessage, recordErrors } = rejection;
+  if (givenOf(batch)) return undefined;
   if (TOO_LARGE.includes(errorCode)) return countOf(batch) > 1 ? halves(recordsOf(batch)) : undefined;
   // The leader compares ids only in a batch that it has not written, so this holds even after an attempt in doubt.
   if (errorCode === KafkaError.DUPLICATE_RESOURCE) return withoutDuplicates(recordsOf(batch), rejection);

@@ -1,13 +1,14 @@
 import { KafkaError } from "@moldau/base";
 import { simulateDelay } from "@moldau/e2e-support";
 import type { Draft, ProduceRequest, ProduceResponsePartitionProduceResponse } from "@moldau/protocol";
-import { isTransactional, readBatchHeader, readRecords } from "@moldau/record-batch";
+import { buildBatch, isTransactional, readBatchHeader, readRecords } from "@moldau/record-batch";
 import type { ClientEvent } from "../api";
 import type { Call, RequestFor } from "../calls";
 import { KafkaClientError } from "../client-error";
 import { Events } from "../events";
 import type { TopicInfo } from "../topic-info";
 import { Accumulator, sequenceAfter } from "./accumulator";
+import { EncodedBatch } from "./encoded-batch";
 import { type ProduceCluster, Sender, type SenderTransaction } from "./sender";
 
 // A cluster of one node that answers batches as the test says, and records what it received.
@@ -109,7 +110,7 @@ class FakeTransaction implements SenderTransaction {
 function start(
   answers: Answer[],
   transaction?: SenderTransaction,
-): { cluster: FakeCluster; sender: Sender; send(value: string, partition?: number): Promise<string> } {
+): { cluster: FakeCluster; sender: Sender; send(value: string | string[], partition?: number): Promise<string> } {
   const cluster = new FakeCluster(answers);
   const accumulator = new Accumulator({ lingerMs: 0, lingersAlone: true, batchBytesMax: 1000 });
   const sender = new Sender(
@@ -118,13 +119,16 @@ function start(
     { acks: -1, codec: 0, idempotent: true, transaction },
     () => undefined,
   );
-  const send = (value: string, partition = 0): Promise<string> =>
+  const draftOf = (value: string) => ({ value: Buffer.from(value), timestamp: 1 });
+  /** Several values are sent as an encoded batch. */
+  const send = (value: string | string[], partition = 0): Promise<string> =>
     new Promise((resolve, reject) => {
       const record = {
-        draft: { value: Buffer.from(value), timestamp: 1 },
+        draft: Array.isArray(value) ? {} : draftOf(value),
+        encoded: Array.isArray(value) ? new EncodedBatch(buildBatch({ records: value.map(draftOf) })) : undefined,
         bytes: 100,
         deadlineMs: performance.now() + cluster.timeoutMs,
-        resolve: (at: { offset: number }) => resolve(`${value}@${at.offset}`),
+        resolve: (at: { offset: number }) => resolve(`${String(value)}@${at.offset}`),
         reject,
       };
       accumulator.append("t", partition, record, performance.now());
@@ -187,6 +191,14 @@ it("uses the memory of an acknowledged batch again, and never that of an expired
 it("takes a duplicate for success", async () => {
   const { send } = start([{ errorCode: KafkaError.DUPLICATE_SEQUENCE_NUMBER }]);
   expect(await send("a")).toBe("a@-1");
+});
+
+it("sends an encoded batch alone and whole, and counts its records in the sequence", async () => {
+  const { cluster, send } = start([{}, "lost", {}, { errorCode: KafkaError.MESSAGE_TOO_LARGE }]);
+  const sent = [send("a"), send(["b", "c"]), send(["d", "e"]).catch(() => "rejected"), send("f")];
+  expect(await Promise.all(sent)).toEqual(["a@0", "b,c@1", "rejected", "f@3"]);
+  const batches = cluster.got.map(({ values, sequence }) => `${values.join()} ${sequence}`);
+  expect(batches).toEqual(["a 0", "b,c 1", "b,c 1", "d,e 3", "f 3"]);
 });
 
 it("splits a batch that is too large, and reuses its sequence number", async () => {

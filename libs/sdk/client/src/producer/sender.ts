@@ -16,6 +16,7 @@ import {
   type Batch,
   type PartitionQueue,
   countOf,
+  givenOf,
   packedOf,
   recordsOf,
   type ProducerIdentity,
@@ -323,7 +324,8 @@ export class Sender {
     const batch = this.accumulator.remove(queue);
     // The memory can be recycled, because each attempt has got a response or lost its connection. The memory of a failed batch
     // is not recycled, because a socket may still be sending it (CVE-2026-35554).
-    if (batch.encoded!.codec === Codec.none && !packedOf(batch)) this.memory.giveBack(batch.encoded!.bytes);
+    if (givenOf(batch) || (batch.encoded!.codec === Codec.none && !packedOf(batch)))
+      this.memory.giveBack(batch.encoded!.bytes);
     queue.nextSequence = sequenceAfter(queue.nextSequence, countOf(batch));
     batch.records.forEach((record, index) =>
       record.resolve({ partition: queue.partition, offset: baseOffset < 0 ? -1 : baseOffset + index }),
@@ -400,6 +402,7 @@ export class Sender {
       const fields = { codec, compress, allocate, transactional, baseSequence, ...identity };
       const bytes =
         packedOf(batch)?.encode(fields) ??
+        givenOf(batch)?.copyFor(fields, this.memory) ??
         buildBatch({ records: recordsOf(batch).map(({ draft }) => draft), ...fields });
       batch.encoded = { bytes, identity, baseSequence, codec };
       return true;
