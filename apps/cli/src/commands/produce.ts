@@ -151,7 +151,8 @@ async function run(session: Session, topic: string, options: Options): Promise<v
       skipsEmpty: options.schema !== undefined && !options.emptyIsNull,
       enqueue(line, listener) {
         const { key, value } = keyAndValue(line, lineOptions);
-        const record = { topic, partition: options.partition, key, value, headers };
+        // A record with all fields spares the producer a copy.
+        const record = { topic, partition: options.partition, timestampMs: terminal.wallMs(), key, value, headers };
         producer.enqueue(encode ? encode(record) : record, listener);
       },
       flush: () => producer.flush(),

@@ -1,11 +1,14 @@
 import { decodeFile, splitAddress, timerMs } from "@moldau/base";
-import { fstatSync } from "node:fs";
+import { createReadStream, fstatSync } from "node:fs";
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { connect } from "node:net";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Input, type Output, printableLines, type Terminal, unreachable } from "@moldau/admin-kit";
 import { promptSecret } from "./prompt-secret";
+
+/** Each read of a file is a round trip to another thread, and `process.stdin` reads only 64 KiB at a time. */
+const FILE_CHUNK_BYTES = 1024 * 1024;
 
 /** The process's own streams, signals and network. */
 export function realTerminal(): Terminal {
@@ -55,7 +58,10 @@ function standardInput(): Input {
         return undefined;
       }
     },
-    chunks: () => process.stdin,
+    chunks() {
+      if (this.sizeBytes === undefined) return process.stdin;
+      return createReadStream("", { fd: 0, autoClose: false, highWaterMark: FILE_CHUNK_BYTES });
+    },
   };
 }
 

@@ -53,6 +53,8 @@ const BUFFER_BYTES_MAX = 32 * 1024 * 1024;
 const RECORD_OBJECTS_BYTES = 400;
 /** The heap of a packed record that shares its listener with the one before it. */
 const PACKED_RECORD_BYTES = 32;
+/** The share of `batchBytesMax` from which a batch of single records is left for a packed one. */
+const NEARLY_FULL = 15 / 16;
 /** How often the partition counts of the topics in use are refreshed. */
 const METADATA_AGE_MS = 2_000;
 
@@ -302,7 +304,8 @@ export class BufferedProducer implements Producer, ProducerQueue, EncodedSender 
     if (partition < 0 || partition >= info.partitions.length) return false;
     const batch = accumulator.openBatch(topic, partition);
     let packed = batch && packedOf(batch);
-    if (batch !== undefined && packed === undefined) return false;
+    // The record that no longer fits would begin another batch of single records, and so on for as long as there is a backlog.
+    if (batch !== undefined && packed === undefined && batch.bytes < NEARLY_FULL * batchBytesMax) return false;
     const sharesListener = packed?.listeners[packed.listeners.length - 1] === listener;
     const mayJoin = sharesListener || mayShareBatch(packed?.call, this.hooks?.callOf?.(listener));
     // Zero means that the record was not added to the open batch, and so begins a new one.
