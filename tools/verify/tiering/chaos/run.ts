@@ -9,7 +9,8 @@ import type { RestoreReport } from "@moldau/cluster-bucket";
 import { examineHealth } from "@moldau/inspect";
 import { topicKeyOf } from "@moldau/tiering";
 import { eventually, type LocalCluster, until } from "../../../support/cluster";
-import { Bucket, isBrief, TIERED, withMinio } from "../tiered-cluster";
+import { Bucket, TIERED, withMinio } from "../../../support/minio/bucket";
+import { isBrief } from "../../../support/suites";
 import { EVENTS, GROUP, type ReadRecord, readTopic, STATE, Workload } from "./workload";
 
 const SECONDS = Number(/--seconds=(\d+)/.exec(process.argv.join(" "))?.[1] ?? (isBrief ? 1 : 60));

@@ -10,7 +10,7 @@ import {
   type RecordPlace,
 } from "@moldau/client";
 import { eventually } from "../../../support/cluster";
-import { TIERED } from "../tiered-cluster";
+import { TIERED } from "../../../support/minio/bucket";
 
 export const GROUP = "billing";
 export const EVENTS = { topic: "events", partitions: 3 };

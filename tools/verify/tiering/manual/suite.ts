@@ -8,7 +8,8 @@ import { promisify } from "node:util";
 import { eventually, launcher, type LocalCluster, Program, startLocalCluster } from "../../../support/cluster";
 import { includesLong } from "../../../support/suites";
 import { missingLine, stepsOf } from "../../how-to/page";
-import { Bucket, describeWithMinio } from "../tiered-cluster";
+import { Bucket } from "../../../support/minio/bucket";
+import { describeWithMinio } from "../with-minio";
 
 const PAGE = join(__dirname, "../../../../docs/operations/tiered-storage.md");
 const DIRECTORY_URL = "file://$PWD/bucket";

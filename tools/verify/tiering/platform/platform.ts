@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { createAdmin, createProducer, createShareConsumer } from "@moldau/client";
 import { KafkaStreams, Serdes, StreamsBuilder } from "@moldau/streams";
 import { eventually, launcher, type LocalCluster, Program, startLocalCluster, until } from "../../../support/cluster";
-import { TIERED } from "../tiered-cluster";
+import { TIERED } from "../../../support/minio/bucket";
 
 /** What outlives a cluster. */
 export interface Site {

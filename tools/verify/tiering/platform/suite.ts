@@ -5,7 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RestoreReport } from "@moldau/cluster-bucket";
 import { eventually } from "../../../support/cluster";
-import { Bucket, describeWithMinio } from "../tiered-cluster";
+import { Bucket } from "../../../support/minio/bucket";
+import { describeWithMinio } from "../with-minio";
 import { PATIENCE, Platform, range, type Site } from "./platform";
 
 type Report = Pick<RestoreReport, "workloads" | "rebuilds">;

@@ -6,7 +6,8 @@ import { join } from "node:path";
 import { type Acl, type ClientOptions, createAdmin, createProducer } from "@moldau/client";
 import { eventually, type LocalCluster } from "../../../support/cluster";
 import { isBrief } from "../../../support/suites";
-import { Bucket, describeWithMinio, TIERED } from "../tiered-cluster";
+import { Bucket, TIERED } from "../../../support/minio/bucket";
+import { describeWithMinio } from "../with-minio";
 
 const config = { "moldau.log.remote.upload.interval.ms": 500, "offsets.topic.num.partitions": 1 };
 const SCHEMA = { type: "record", name: "Order", fields: [{ name: "restoredField", type: "string" }] };

@@ -4,7 +4,8 @@ import { openObjectStore } from "@moldau/object-store";
 import { CONTRACT } from "../../../../libs/drivers/object-store/src/testing/contract";
 import type { MinioServer } from "../../../support/minio/minio-server";
 import { checkEach } from "../../../support/suites";
-import { Bucket, describeWithMinio } from "../tiered-cluster";
+import { Bucket } from "../../../support/minio/bucket";
+import { describeWithMinio } from "../with-minio";
 
 /** S3's smallest part. */
 const PART_BYTES = 5 * 1024 * 1024;

@@ -1,7 +1,5 @@
-import { isBrief } from "../tiered-cluster";
-
-export const MIB = 1024 * 1024;
-export const ROUNDS = isBrief ? 1 : Number(/--rounds=(\d+)/.exec(process.argv.join(" "))?.[1] ?? 5);
+import { median } from "../figures/statistics";
+import { isSmoke, ROUNDS } from "./options";
 
 /** Runs each side once in each round, after a round that warms them up. Every other round has the reverse order. */
 export async function inTurns<Side extends string, Result>(
@@ -9,7 +7,7 @@ export async function inTurns<Side extends string, Result>(
 ): Promise<Record<Side, Result[]>> {
   const order = Object.keys(sides) as Side[];
   const results = Object.fromEntries(order.map((side) => [side, [] as Result[]])) as Record<Side, Result[]>;
-  for (let round = isBrief ? 1 : 0; round <= ROUNDS; round++, order.reverse()) {
+  for (let round = isSmoke ? 1 : 0; round <= ROUNDS; round++, order.reverse()) {
     for (const side of order) {
       const result = await sides[side]();
       if (round > 0) results[side].push(result);
@@ -20,10 +18,6 @@ export async function inTurns<Side extends string, Result>(
 
 export function ratesOf(runs: readonly { rate: number }[]): number[] {
   return runs.map(({ rate }) => rate);
-}
-
-export function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)]!;
 }
 
 /** The median with the range. */

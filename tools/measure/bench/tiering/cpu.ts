@@ -1,8 +1,8 @@
 // Who uses the cores during a run. The figures come from /proc, so they need Linux.
-import { cpuSeconds, mainThreadSeconds } from "../../../measure/bench/figures/process";
+import { cpuSeconds, mainThreadSeconds } from "../figures/process";
 import type { LocalCluster } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
-import { median } from "./figures";
+import { median } from "../figures/statistics";
 
 const USERS = ["event loop", "other threads", "MinIO", "client"] as const;
 

@@ -1,16 +1,8 @@
-// What the suites share: MinIO as the bucket of a cluster.
+// MinIO as the bucket of a cluster with tiered storage.
 import { type ObjectStore, openObjectStore } from "@moldau/object-store";
-import {
-  launcher,
-  type LocalCluster,
-  type LocalClusterOptions,
-  Program,
-  startLocalCluster,
-} from "../../support/cluster";
-import { hasMinio, MinioServer } from "../../support/minio/minio-server";
-import { describeUnless } from "../../support/suites";
+import { launcher, type LocalCluster, type LocalClusterOptions, Program, startLocalCluster } from "../cluster";
+import { hasMinio, MinioServer } from "./minio-server";
 
-export { isBrief } from "../../support/suites";
 export const TIERED = { "remote.storage.enable": "true" };
 
 /** A prefix of MinIO's bucket, or the URL of a directory. */
@@ -67,16 +59,6 @@ export class Bucket {
       store.close();
     }
   }
-}
-
-/** Declares tests that share a new MinIO. */
-export function describeWithMinio(name: string, declare: (minio: () => MinioServer) => void): void {
-  describeUnless(!hasMinio() && "minio is not on PATH")(name, () => {
-    let minio: MinioServer;
-    beforeAll(async () => (minio = await MinioServer.start()));
-    afterAll(() => minio.stop());
-    declare(() => minio);
-  });
 }
 
 /** Runs a program with a new MinIO, and ends the process. */

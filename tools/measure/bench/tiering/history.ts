@@ -12,17 +12,16 @@ import { AwsClient } from "aws4fetch";
 import { free, intoOneBuffer } from "../../../../libs/drivers/http-client/src/response-memory";
 import { type LocalCluster, Program } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
-import { Bucket, isBrief, TIERED } from "../tiered-cluster";
+import { Bucket, TIERED } from "../../../support/minio/bucket";
 import { describeCpu, meterCpu } from "./cpu";
-import { inTurns, median, MIB, printGoal, ratesOf, ratios, spread, timed } from "./figures";
-import { fill, RECORD_BYTES, untilTiered } from "./load";
+import { median } from "../figures/statistics";
+import { inTurns, printGoal, ratesOf, ratios, spread, timed } from "./figures";
+import { BYTES, isSmoke, SEGMENT_BYTES } from "./options";
+import { fill, NOT_IN_BUCKET, RECORD_BYTES, untilTiered } from "./load";
 
-/** Four times the default cache, so that each pass downloads everything again. */
-const BYTES = (isBrief ? 32 : 1024) * MIB;
-const SEGMENT_BYTES = BYTES / 16;
 const ADDED_MS = 30;
 /** Long enough for several hundred latencies. */
-const PROBED_MS = isBrief ? 300 : 2500;
+const PROBED_MS = isSmoke ? 300 : 2500;
 
 /** The ways to read the records. Each returns the number of bytes that it has read. */
 type Readers = Record<"remote" | "bare" | "local", () => Promise<number>>;
@@ -114,12 +113,12 @@ export async function measureHistory(minio: MinioServer): Promise<void> {
   let cluster = await bucket.startCluster({ data, config });
   try {
     const admin = createAdmin({ bootstrap: cluster.bootstrap });
-    await admin.createTopic({ name: "probe" });
+    await admin.createTopic({ name: "probe", configs: NOT_IN_BUCKET });
     await admin.createTopic({
       name: "history",
       configs: { ...TIERED, "segment.bytes": `${SEGMENT_BYTES}`, "local.retention.bytes": "1" },
     });
-    await admin.createTopic({ name: "local", configs: { "segment.bytes": `${SEGMENT_BYTES}` } });
+    await admin.createTopic({ name: "local", configs: { ...NOT_IN_BUCKET, "segment.bytes": `${SEGMENT_BYTES}` } });
     for (const topic of ["local", "history"]) await fill(cluster.bootstrap, topic, BYTES);
     await untilTiered(admin, "history", SEGMENT_BYTES);
     const [localStart] = await admin.offsetsFor([{ topic: "history", partition: 0, timestamp: "earliest-local" }]);

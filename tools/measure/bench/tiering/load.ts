@@ -10,6 +10,9 @@ const RECORDS_PER_SEND = 15;
 export const RECORD_BYTES_PER_BATCH = RECORDS_PER_SEND * RECORD_BYTES;
 const SENDS_IN_FLIGHT = 4;
 
+/** Without this key, the bucket would get a copy of the topic. */
+export const NOT_IN_BUCKET = { "remote.storage.enable": "false" };
+
 /** Writes to partition 0 as fast as it can. */
 export async function fill(bootstrap: readonly string[], topic: string, bytes: number): Promise<void> {
   await using producer = createProducer({ bootstrap, batchBytesMax: BATCH_BYTES, lingerMs: 0, timeoutMs: 120_000 });

@@ -4,16 +4,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { createAdmin } from "@moldau/client";
-import { withPages } from "../../../measure/bench/figures/pages";
+import { withPages } from "../figures/pages";
 import { until } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
-import { Bucket, isBrief, TIERED } from "../tiered-cluster";
+import { Bucket, TIERED } from "../../../support/minio/bucket";
 import { describeCpu, meterCpu } from "./cpu";
-import { inTurns, median, MIB, printGoal, ratesOf, ratios, spread, timed } from "./figures";
-import { BATCH_BYTES, fill, untilTiered } from "./load";
-
-const BYTES = (isBrief ? 32 : 1024) * MIB;
-const SEGMENT_BYTES = BYTES / 16;
+import { median } from "../figures/statistics";
+import { inTurns, printGoal, ratesOf, ratios, spread, timed } from "./figures";
+import { BYTES, SEGMENT_BYTES } from "./options";
+import { BATCH_BYTES, fill, NOT_IN_BUCKET, replicaOf, untilTiered } from "./load";
 
 async function compare(store: string, bucket: Bucket): Promise<void> {
   const cluster = await bucket.startCluster({ config: { "log.segment.delete.delay.ms": 0 } });
@@ -25,15 +24,21 @@ async function compare(store: string, bucket: Bucket): Promise<void> {
     const result = await withPages(tmpdir(), { bytes: BYTES, batchBytes: BATCH_BYTES }, async () => {
       const cpuFor = meterCpu(cluster, bucket.minio);
       const seconds = await timed(() => fill(cluster.bootstrap, name, BYTES));
+      const uploadedShare = ((await replicaOf(admin, name))?.remote?.bytes ?? 0) / BYTES;
       const drainSeconds = configs === TIERED ? await timed(() => untilTiered(admin, name)) : 0;
-      return { rate: BYTES / 1e6 / seconds, sustained: BYTES / 1e6 / (seconds + drainSeconds), cpu: cpuFor(BYTES) };
+      return {
+        rate: BYTES / 1e6 / seconds,
+        sustained: BYTES / 1e6 / (seconds + drainSeconds),
+        uploadedShare,
+        cpu: cpuFor(BYTES),
+      };
     });
     await admin.deleteTopic(name);
     await until("the topic's objects are deleted", async () => (await bucket.keys("segments/")).length === 0);
     return result;
   }
   try {
-    const { plain, tiered } = await inTurns({ plain: () => run({}), tiered: () => run(TIERED) });
+    const { plain, tiered } = await inTurns({ plain: () => run(NOT_IN_BUCKET), tiered: () => run(TIERED) });
     const ratio = ratios(ratesOf(tiered), ratesOf(plain));
     const sustained = tiered.map((each) => each.sustained);
     printGoal(
@@ -41,6 +46,8 @@ async function compare(store: string, bucket: Bucket): Promise<void> {
       median(ratio) >= 0.85,
       `without: ${spread(ratesOf(plain))} MB/s; ${describeCpu(plain)}`,
       `with: ${spread(ratesOf(tiered))} MB/s; ${describeCpu(tiered)}`,
+      // Uploads take the producer's cores, so a slower store raises the first ratio.
+      `uploaded when the producer has finished: ${spread(tiered.map((each) => 100 * each.uploadedShare))} %`,
       `until the last upload: ${spread(sustained)} MB/s, a ratio of ${spread(ratios(sustained, ratesOf(plain)), 2)}`,
     );
   } finally {

@@ -2,12 +2,14 @@
 import { createAdmin } from "@moldau/client";
 import { until } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
-import { Bucket, isBrief, TIERED } from "../tiered-cluster";
-import { inTurns, median, MIB, printGoal, ratios, spread, timed } from "./figures";
+import { Bucket, TIERED } from "../../../support/minio/bucket";
+import { median } from "../figures/statistics";
+import { inTurns, printGoal, ratios, spread, timed } from "./figures";
+import { isSmoke, MIB } from "./options";
 import { fill, RECORD_BYTES, RECORD_BYTES_PER_BATCH, replicaOf, untilTiered } from "./load";
 
 /** A segment holds a whole number of batches, so that both topics keep local logs of the same size. */
-const RECORD_BYTES_PER_SEGMENT = (isBrief ? 1 : 16) * RECORD_BYTES_PER_BATCH;
+const RECORD_BYTES_PER_SEGMENT = (isSmoke ? 1 : 16) * RECORD_BYTES_PER_BATCH;
 const SEGMENT_BYTES = RECORD_BYTES_PER_SEGMENT + RECORD_BYTES;
 const HISTORY_BYTES = 4 * RECORD_BYTES_PER_SEGMENT;
 const LOCAL_BYTES = 4 * RECORD_BYTES_PER_SEGMENT;

@@ -17,8 +17,10 @@ import {
 } from "@moldau/tiering";
 import { eventually, until } from "../../../support/cluster";
 import type { MinioServer } from "../../../support/minio/minio-server";
-import { Bucket, TIERED } from "../tiered-cluster";
-import { median, printGoal, ROUNDS, spread, timed } from "./figures";
+import { Bucket, TIERED } from "../../../support/minio/bucket";
+import { median } from "../figures/statistics";
+import { printGoal, spread, timed } from "./figures";
+import { ROUNDS } from "./options";
 
 const SEGMENTS = 100_000;
 /** As in a broker. */
