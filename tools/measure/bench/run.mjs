@@ -25,6 +25,8 @@
 //   npm run bench -- logins …         workloads/logins.ts: what producers notice of many logins
 //   npm run bench -- tenants …        workloads/tenants.ts: a tenant beside one at its limits, and a gateway with 1,000 tenants
 //   npm run bench -- sync …           sync/run.ts: the cost of syncing a single replica, beside Apache Kafka with flush.messages=1
+//   npm run bench -- commands …       commands/run.ts: moldau produce and consume beside kcat, backup and restore beside tar
+//   npm run bench -- tiering …        tiering/run.ts: producing with tiered storage, and reading history beside a bare download
 //   npm run bench -- power-loss …     power-loss/run.ts: how long librdkafka waits for a gateway or a Kafka broker that stops responding
 //   npm run bench -- testkit          workloads/testkit-reset.ts: how long the testkit's reset() takes
 //   npm run bench -- test-cluster …   workloads/test-cluster.ts: the start of moldau test-cluster with these flags, a reset, a new group
@@ -70,6 +72,8 @@ const others = {
   logins: "workloads/logins.ts",
   tenants: "workloads/tenants.ts",
   sync: "sync/run.ts",
+  commands: "commands/run.ts",
+  tiering: "tiering/run.ts",
   "power-loss": "power-loss/run.ts",
   testkit: "workloads/testkit-reset.ts",
   "test-cluster": "workloads/test-cluster.ts",
