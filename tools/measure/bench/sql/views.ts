@@ -1,6 +1,6 @@
 // npm run bench -- views: the CPU time for building views of a captured database, and how soon they follow its commits.
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
@@ -15,18 +15,24 @@ import { median } from "../figures/statistics";
 import { dir, runParts, say } from "../parts";
 import { topOfProfile } from "../profile-summary";
 
-const usage = `Captures three tables of PostgreSQL, and measures views of them in the standalone SQL server. It needs Linux.
+const usage = `Captures tables of PostgreSQL, and measures views of them in the standalone SQL server. It needs Linux.
 
-  --parts LIST     build, aggregate, latency (default: all)
+  --parts LIST     build, scans, latency (default: all)
   --rows LIST      in all tables together, for each build (default 200000,2000000)
+  --scale N        multiply the 100,000 rows of the view that is scanned (default 1)
   --seconds N      of 20 transactions a second (default 20)
   --heap MIB       the SQL server's heap; with too little for the views, their state moves to disk
   --limit MB       make the SQL server's allocations fail beyond this much private memory, with prlimit(1); the heap is then half of it
-  --cpu-prof DIR   write a CPU profile of each part, and print the top functions; its sampling about doubles the cost of a change`;
+  --cpu-prof DIR   write a CPU profile of each part, and print the top functions; its sampling about doubles the cost of a change
+
+Examples:
+  npm run bench -- views --parts build --rows 200000
+  npm run bench -- views --parts scans --scale 10`;
 
 const { values } = parseArgs({
   options: {
-    parts: { type: "string", default: "build,aggregate,latency" },
+    parts: { type: "string", default: "build,scans,latency" },
+    scale: { type: "string", default: "1" },
     rows: { type: "string", default: "200000,2000000" },
     seconds: { type: "string", default: "20" },
     heap: { type: "string" },
@@ -60,8 +66,18 @@ const CHECKSUMS = {
 } satisfies Record<keyof typeof BUILT_VIEWS, string>;
 /** CPU seconds by the number of rows. */
 const BUILD_GOALS: Record<number, string> = { 200_000: "6", 2_000_000: "70" };
-const AGGREGATED_ROWS = 100_000;
-const AGGREGATIONS = 20;
+const SCANNED_ROWS = 100_000 * Number(values.scale);
+const SCANS = 20;
+const SCANNED_TABLES = `
+  SELECT setseed(0.42);
+  CREATE TABLE customers (id int PRIMARY KEY, name text, country char(2));
+  CREATE TABLE orders (id bigint PRIMARY KEY, customer_id int, status text, total numeric(12, 2), placed timestamptz, shipped timestamp);
+  INSERT INTO customers SELECT g, 'Customer ' || g, ('{DE,FR,US,US,GB,CZ,JP,BR,NULL}'::text[])[1 + floor(9 * random())]
+    FROM generate_series(1, ${SCANNED_ROWS / 10}) g;
+  INSERT INTO orders SELECT g, 1 + floor(${SCANNED_ROWS / 10} * random()), ('{new,paid,paid,shipped,cancelled}'::text[])[1 + floor(5 * random())],
+    5 + 400 * random(), now() - random() * INTERVAL '90 days', CASE WHEN random() < 0.3 THEN now() - random() * INTERVAL '80 days' END
+    FROM generate_series(1, ${SCANNED_ROWS}) g`;
+const SCANNED_VIEW = "SELECT o.*, c.name, c.country FROM orders o JOIN customers c ON c.id = o.customer_id";
 /** Each transaction raises the column `newest` in one row of each view. The last four read other views. */
 const FOLLOWING_VIEWS = [
   ...["status", "customer_id", "id % 7", "total > 50"].map(
@@ -83,30 +99,39 @@ const SALES = WARM_UP_TRANSACTIONS + (1000 * Number(values.seconds)) / TRANSACTI
 const CHANGES_IN_SALE = 4;
 const PATIENCE = { intervalMs: 250, timeoutMs: 1_800_000 };
 
-interface Shop {
+interface Site {
   readonly postgres: PostgresServer;
   readonly cluster: LocalCluster;
   readonly server: ServerProcess;
+}
+
+interface Shop extends Site {
   readonly rows: number;
   readonly orders: number;
 }
 
 /** Each customer has five orders, and each order three lines. */
-async function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Promise<T> {
+function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Promise<T> {
   const customers = Math.ceil(rows / 21);
+  const tables = `
+    CREATE TABLE customers (id int PRIMARY KEY, name text, country text);
+    CREATE TABLE orders (id int PRIMARY KEY, customer_id int, status text, total numeric(10, 2), placed timestamptz DEFAULT now());
+    CREATE TABLE lines (id int PRIMARY KEY, order_id int, product int, quantity int, price numeric(10, 2));
+    INSERT INTO customers SELECT g, 'Customer ' || g, 'Country ' || g % 30 FROM generate_series(1, ${customers}) g;
+    INSERT INTO orders SELECT g, 1 + g * 7 % ${customers}, 'status ' || g % 4, g % 9973 / 100.0 FROM generate_series(1, ${5 * customers}) g;
+    INSERT INTO lines SELECT g, (g + 2) / 3, g % 997, 1 + g % 5, g % 4999 / 100.0 FROM generate_series(1, ${15 * customers}) g`;
+  return withCapture(tables, (site) => work({ ...site, rows, orders: 5 * customers }));
+}
+
+/** `tables` is a script that creates and fills them. */
+async function withCapture<T>(tables: string, work: (site: Site) => Promise<T>): Promise<T> {
   const postgres = await PostgresServer.start({});
   const cluster = await startLocalCluster({
     args: ["--no-sql", "--no-rest", "--registry-port", "0", "--connect-port", "0"],
   });
   let server: ServerProcess | undefined;
   try {
-    await postgres.query(`
-      CREATE TABLE customers (id int PRIMARY KEY, name text, country text);
-      CREATE TABLE orders (id int PRIMARY KEY, customer_id int, status text, total numeric(10, 2), placed timestamptz DEFAULT now());
-      CREATE TABLE lines (id int PRIMARY KEY, order_id int, product int, quantity int, price numeric(10, 2));
-      INSERT INTO customers SELECT g, 'Customer ' || g, 'Country ' || g % 30 FROM generate_series(1, ${customers}) g;
-      INSERT INTO orders SELECT g, 1 + g * 7 % ${customers}, 'status ' || g % 4, g % 9973 / 100.0 FROM generate_series(1, ${5 * customers}) g;
-      INSERT INTO lines SELECT g, (g + 2) / 3, g % 997, 1 + g % 5, g % 4999 / 100.0 FROM generate_series(1, ${15 * customers}) g`);
+    await postgres.query(tables);
     const { host, port, user, password } = postgres;
     await new ConnectApi(await cluster.serviceUrl("connect")).put("shop", {
       "connector.class": "io.debezium.connector.postgresql.PostgresConnector",
@@ -115,13 +140,13 @@ async function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Prom
     });
     const env = { KSQL_KSQL_SCHEMA_REGISTRY_URL: await cluster.serviceUrl("registry"), CPU_PROFILE_DIR: profiles };
     const profiling = profiles ? ["--require", join(__dirname, "../cpu-profile.cjs")] : [];
-    server = await ServerProcess.start(cluster.bootstrap, join(dir, `state-${rows}`), env, [
+    server = await ServerProcess.start(cluster.bootstrap, mkdtempSync(join(dir, "state-")), env, [
       ...profiling,
       ...(heapMib ? [`--max-old-space-size=${heapMib}`] : []),
       bundleOf("sql"),
     ]);
     limitMemory(server);
-    for (const table of ["customers", "orders", "lines"]) {
+    for (const [, table] of tables.matchAll(/CREATE TABLE (\w+)/g)) {
       const text = `CREATE TABLE ${table} WITH (KAFKA_TOPIC='shop.public.${table}', CHANGE_FORMAT='debezium');`;
       await until(
         `${table} is declared`,
@@ -134,8 +159,8 @@ async function withShop<T>(rows: number, work: (shop: Shop) => Promise<T>): Prom
       );
     }
     await until("the snapshot has ended", () => isIdle(cluster.program.child.pid!), PATIENCE);
-    say(`captured ${21 * customers} rows`);
-    return await work({ postgres, cluster, server, rows, orders: 5 * customers });
+    say("captured the tables");
+    return await work({ postgres, cluster, server });
   } finally {
     await Promise.all([server?.program.stop("SIGKILL"), cluster.stop("SIGKILL")]);
     await postgres.stop();
@@ -154,7 +179,7 @@ async function isIdle(pid: number): Promise<boolean> {
 }
 
 /** Returns the CPU seconds of the SQL server and of the cluster. */
-async function metered({ server, cluster }: Shop, work: () => Promise<void>): Promise<number[]> {
+async function metered({ server, cluster }: Site, work: () => Promise<void>): Promise<number[]> {
   const pids = [server.program, cluster.program].map(({ child }) => child.pid!);
   if (profiles) process.kill(pids[0]!, "SIGUSR2");
   const before = pids.map(cpuSeconds);
@@ -167,7 +192,7 @@ async function metered({ server, cluster }: Shop, work: () => Promise<void>): Pr
   return used;
 }
 
-async function create({ postgres, server }: Shop, views: Record<string, string>): Promise<void> {
+async function create({ postgres, server }: Site, views: Record<string, string>): Promise<void> {
   const statements = Object.entries(views).map(([name, select]) => `CREATE VIEW ${name} AS ${select};`);
   await postgres.query(statements.join("\n"));
   await server.run(statements.join("\n"));
@@ -179,8 +204,10 @@ interface Summary {
   readonly expected: string;
 }
 
-async function summaryOf({ postgres }: Shop, sql: string): Promise<Summary> {
-  return { sql, expected: String(Object.values((await postgres.query(sql))[0]!).map(Number)) };
+const textOf = (row: object) => String(Object.values(row).map(Number));
+
+async function summaryOf({ postgres }: Site, sql: string): Promise<Summary> {
+  return { sql, expected: textOf((await postgres.query(sql))[0]!) };
 }
 
 /** Each has the number of a view's rows, and the sum of an expression. */
@@ -196,7 +223,7 @@ function checksumsOf(shop: Shop, expressions: Record<string, string>): Promise<S
  * Waits until each result is PostgreSQL's, and has no warning. `mayDiffer` says which other results are allowed meanwhile: those that
  * have a warning, any, or none.
  */
-async function untilEqual({ server }: Shop, summaries: Summary[], mayDiffer: "warned" | "any" | "none"): Promise<void> {
+async function untilEqual({ server }: Site, summaries: Summary[], mayDiffer: "warned" | "any" | "none"): Promise<void> {
   for (const { sql, expected } of summaries) {
     const isEqual = async () => {
       const body = JSON.stringify({ sql: `${sql};`, properties: { "moldau.sql.dialect": "standard" } });
@@ -257,23 +284,42 @@ async function measureBuild(shop: Shop): Promise<string[][]> {
   ];
 }
 
-/** The first scan decodes the view, and the others read its copy. */
-async function measureAggregate(shop: Shop): Promise<string[][]> {
-  await create(shop, { sold: `SELECT id, product, quantity, price FROM lines WHERE id <= ${AGGREGATED_ROWS}` });
-  await untilEqual(shop, [await summaryOf(shop, "SELECT id, price FROM sold WHERE id = 1")], "warned");
-  const summaries = [];
-  for (let price = 0; price <= AGGREGATIONS; price++) {
-    const groups = `SELECT product % 30 AS k, SUM(price) AS s FROM sold WHERE price > ${price} GROUP BY 1`;
-    summaries.push(await summaryOf(shop, `SELECT COUNT(*) AS n, SUM(k * s) AS s FROM (${groups}) g`));
+/** PostgreSQL scans a materialized view in one process. Moldau's first scan decodes the view, and the others read its copy. */
+async function measureScans(site: Site): Promise<string[][]> {
+  const database = await site.postgres.connect();
+  await database.query(`SET max_parallel_workers_per_gather = 0; CREATE MATERIALIZED VIEW details AS ${SCANNED_VIEW}`);
+  await database.query("VACUUM ANALYZE");
+  await site.server.run(`CREATE VIEW details AS ${SCANNED_VIEW};`);
+  await untilEqual(site, [await summaryOf(site, "SELECT id, total FROM details WHERE id = 1")], "warned");
+  await until("the server is idle", () => isIdle(site.server.program.child.pid!), PATIENCE);
+
+  const { pid } = (await database.query<{ pid: number }>("SELECT pg_backend_pid() AS pid")).rows[0]!;
+  const before = cpuSeconds(pid);
+  const summaries: Summary[] = [];
+  for (let total = 0; total < SCANS; total++) {
+    const groups = `SELECT country, SUM(total) AS s FROM details WHERE total > ${total} GROUP BY 1`;
+    const sql = `SELECT COUNT(*) AS n, SUM(s * STRPOS('BRCZDEFRGBJPUS', country)) AS s FROM (${groups}) g`;
+    summaries.push({ sql, expected: textOf((await database.query(sql)).rows[0] as object) });
   }
-  const peak = new PeakMemory(shop.server.program.child.pid!);
-  const [first, later] = [summaries.slice(0, 1), summaries.slice(1)];
-  const [ofFirst] = await metered(shop, () => untilEqual(shop, first, "none"));
-  const [ofLater] = await metered(shop, () => untilEqual(shop, later, "none"));
-  const name = `Aggregate of a view of ${AGGREGATED_ROWS} rows`;
+  const theirs = cpuSeconds(pid) - before;
+  await database.end();
+
+  const peak = new PeakMemory(site.server.program.child.pid!);
+  const [ofFirst] = await metered(site, () => untilEqual(site, summaries.slice(0, 1), "none"));
+  const [ofLater] = await metered(site, () => untilEqual(site, summaries.slice(1), "none"));
+  const name = `Scans of a view of ${SCANNED_ROWS} rows`;
+  const compared = (what: string, ours: number, reference: number, goal = "") => [
+    `${name}, to PostgreSQL: ${what}`,
+    ours.toFixed(3),
+    reference.toFixed(3),
+    (ours / reference).toFixed(1),
+    "1",
+    goal,
+  ];
   return [
-    tableRow(`${name}: CPU seconds`, (ofLater! / AGGREGATIONS).toFixed(3), "0.06"),
-    tableRow(`${name}: CPU seconds of the first scan`, ofFirst!.toFixed(2)),
+    compared(`CPU seconds of ${SCANS}`, ofFirst! + ofLater!, theirs, "3"),
+    compared("of the first", ofFirst!, theirs / SCANS),
+    compared("of each later one", ofLater! / (SCANS - 1), theirs / SCANS),
     tableRow(`${name}: peak anonymous memory of the SQL server, MB`, peak.mb.toFixed(1)),
   ];
 }
@@ -348,7 +394,7 @@ const whyNot = () => (findPostgres() === undefined ? "PostgreSQL is not installe
 runParts(
   {
     build: { whyNot, measure: measureBuilds },
-    aggregate: { whyNot, measure: () => withShop(1.5 * AGGREGATED_ROWS, measureAggregate) },
+    scans: { whyNot, measure: () => withCapture(SCANNED_TABLES, measureScans) },
     latency: { whyNot, measure: () => withShop(2100, measureLatency) },
   },
   { usage, values, trials: { verdicts: [] } },

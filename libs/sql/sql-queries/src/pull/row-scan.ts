@@ -21,7 +21,7 @@ export interface RowScan {
   readonly source: Source;
   readonly access: Access;
   /** The columns that the query reads. By default, it reads all. */
-  readonly used?: UsedColumns;
+  readonly used?: UsedColumns | undefined;
   matches(this: void, row: Row): boolean;
   readonly firstRows?: FirstRows | undefined;
 }
@@ -50,11 +50,8 @@ export function filterOf({ from, where, at }: Query): Query {
   };
 }
 
-export function scanOf(
-  query: Query,
-  source: Source,
-  context: QueryContext,
-  { matches, used }: ScanPlan = planScan(filterOf(query), source, context),
-): RowScan {
-  return { query, source, matches, used, access: planAccess(query, source, context) };
+/** Without a plan, the scan only applies the condition, and returns whole rows. */
+export function scanOf(query: Query, source: Source, context: QueryContext, plan?: ScanPlan): RowScan {
+  const { matches } = plan ?? planScan(filterOf(query), source, context);
+  return { query, source, matches, used: plan?.used, access: planAccess(query, source, context) };
 }

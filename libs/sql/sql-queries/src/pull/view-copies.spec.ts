@@ -8,15 +8,23 @@ import { TimeSlices } from "../running/time-slices";
 import type { RowScan } from "./row-scan";
 import { ViewCopies } from "./view-copies";
 
-const SOURCE = { columns: [{ name: "ID", type: Types.INTEGER, role: "key" }] } as unknown as Source;
+const SOURCE = {
+  columns: [
+    { name: "ID", type: Types.INTEGER, role: "key" },
+    ...["TEXT", "NOTE", "PAGE"].map((name) => ({ name, type: Types.STRING, role: "value" })),
+  ],
+} as unknown as Source;
 
-/** A view whose rows are a key and a text, and that counts the entries read from its store. */
+/** A view whose rows are a key, a text, a short note and a long page, and that counts the entries read from its store. */
 class View {
   reads = 0;
   readonly open = new Set<Set<number>>();
   private readonly rows = new Map(Array.from({ length: 1000 }, (_, id) => [id, "first"]));
   readonly table = {
-    materialization: { store: "result", rowOf: ([id]: Row, text: string) => [id, text] },
+    materialization: {
+      store: "result",
+      rowOf: ([id]: Row, text: string) => [id, text, `note ${id as number}`, `page ${id as number}`.padEnd(1000)],
+    },
     topology: { snapshot: () => this.snapshot() },
   } as unknown as RunningTable;
 
@@ -48,13 +56,21 @@ class View {
 let copies: ViewCopies;
 afterEach(() => copies.close());
 
-/** The texts of the keys from 5 to 7. */
-async function read(view: View, snapshot = view.snapshot(), limit = Infinity): Promise<string> {
+/** A column of the keys from 5 to 7. */
+async function read(view: View, snapshot = view.snapshot(), limit = Infinity, column = "TEXT"): Promise<string> {
   const texts: unknown[] = [];
-  const sink = { add: (row: Row) => void texts.push(row[1]), isFull: false, flush: () => undefined, warn() {} };
+  const position = SOURCE.columns.findIndex(({ name }) => name === column);
+  const sink = { add: (row: Row) => void texts.push(row[position]), isFull: false, flush: () => undefined, warn() {} };
   const run = new QueryRun(sink, limit, {} as MemoryAccount, new AbortController().signal, new TimeSlices());
   const matches = ([id]: Row) => (id as number) >= 5 && (id as number) <= 7;
-  const scan = { source: SOURCE, access: { leadingRange: { from: 5, to: 7 } }, matches } as RowScan;
+  const used = new Map(["ID", column].map((name) => [name, Types.STRING]));
+  const scan = {
+    query: {},
+    source: SOURCE,
+    access: { leadingRange: { from: 5, to: 7 } },
+    matches,
+    used,
+  } as unknown as RowScan;
   await copies.read(view.table, snapshot, scan, run, (row) => run.emit(row));
   snapshot.close();
   return texts.join();
@@ -72,6 +88,21 @@ it("reads only the changed keys after the first scan, for newer and older snapsh
   expect([view.reads, view.open.size]).toEqual([1006, 1]);
   copies.close();
   expect([view.open.size, copies.bytes]).toEqual([0, 0]);
+});
+
+it("copies the columns of a large view that scans have read, as far as they fit", async () => {
+  const view = new View();
+  copies = new ViewCopies(() => 1 << 20);
+  const readsOf = async (column: string) => {
+    view.reads = 0;
+    const texts = await read(view, view.snapshot(), Infinity, column);
+    return `${texts.slice(0, 6)} ${view.reads}`;
+  };
+  const results = [];
+  for (const column of ["TEXT", "TEXT", "NOTE", "TEXT", "PAGE", "NOTE", "PAGE", "NOTE"])
+    results.push(await readsOf(column));
+  expect(results.slice(0, 5)).toEqual(["first, 1000", "first, 0", "note 5 1000", "first, 0", "page 5 1000"]);
+  expect(results.slice(6)).toEqual(["page 5 1000", "note 5 0"]);
 });
 
 it.each([

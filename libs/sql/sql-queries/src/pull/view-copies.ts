@@ -1,9 +1,10 @@
 // A cache that speeds up scans of views that follow database commits. The store of a view has its rows as text, and not in the
 // order of their keys. The first scan of a whole view therefore leaves a decoded copy, sorted by key. Each later query reads
 // only the keys that have changed since then from the store, and updates the copy. A snapshot tracks those keys:
-// `retainedBytes` is positive once a key has changed after it was taken.
+// `retainedBytes` is positive once a key has changed after it was taken. The copy of a large view has only the columns that
+// scans have read, and a scan that needs another one makes a new copy.
 import type { Row } from "@moldau/rows";
-import { bytesOfValue, type KeyColumn, type Materialization, SortedRows, type Source } from "@moldau/sql";
+import { type KeyColumn, type Materialization, PackedRows, rowFieldsOf, SortedRows, type Source } from "@moldau/sql";
 import type { StoreSnapshot } from "@moldau/streams";
 import type { StoreView } from "@moldau/topology";
 import type { RunningTable } from "../host";
@@ -15,6 +16,12 @@ const IDLE_MS = 5 * 60_000;
 const CHECK_MS = 2_000;
 /** Reading more changes than this costs about as much as a scan of a large view. */
 const CHANGED_BYTES_MAX = 16 << 20;
+/** The share of the cache up to which a copy has all columns. */
+const WHOLE_COPY_SHARE = 1 / 4;
+/** Memory is reserved in steps, because each reservation examines all copies. */
+const ROWS_IN_STEP = 512;
+/** A copy keeps the rows that changes have replaced, until they outnumber its present rows by this many. */
+const REPLACED_ROWS_MIN = 4096;
 
 interface Copy {
   readonly rows: SortedRows;
@@ -27,15 +34,16 @@ interface Copy {
 
 type Store = Extract<StoreView<Row>, { kind: "keyValue" }>;
 
-const sizeOf = ({ rows, since }: Copy) => rows.bytes + since.retainedBytes;
+const sizeOf = ({ rows, since }: Copy) => SortedRows.bytesOf(rows.packed) + since.retainedBytes;
+const includesAll = (all: readonly number[], some: readonly number[]) => some.every((each) => all.includes(each));
 
 export class ViewCopies {
   /** Each start of a query has another materialization. The least recently used copy comes first. */
   private readonly copies = new Map<Materialization, Copy>();
   /** The bytes so far of each copy that a scan is collecting. */
   private readonly growing = new Map<Materialization, number>();
-  /** When a view was found to be too large. */
-  private readonly oversized = new WeakMap<Materialization, number>();
+  /** The columns of a view that were last found to be too large together. */
+  private readonly oversized = new WeakMap<Materialization, { positions: readonly number[]; foundMs: number }>();
   private timer: NodeJS.Timeout | undefined;
 
   constructor(private readonly bytesMax: () => number) {}
@@ -56,11 +64,13 @@ export class ViewCopies {
     visit: RowVisitor,
   ): Promise<void> {
     const { access, matches, firstRows } = scan;
-    const rows = await this.rowsAt(table, snapshot, run);
+    const positions = positionsOf(scan);
+    const rows = await this.rowsAt(table, snapshot, positions, run);
     const visitMatch: RowVisitor = (row) => (matches(row) ? visit(row) : undefined);
-    if (!rows) return this.scanAndCopy(table, snapshot, scan.source, run, visitMatch);
+    if (!rows) return this.scanAndCopy(table, snapshot, { source: scan.source, positions }, run, visitMatch);
+    const visitNumber = (number: number) => visitMatch(rows.packed.rowAt(number, positions));
     for (const page of rows.within(access.leadingRange, firstRows?.isDescending)) {
-      await run.forEachInArray(page, visitMatch);
+      await run.forEachInArray(page, visitNumber);
       if (run.isSatisfied || firstRows?.areComplete()) return;
     }
   }
@@ -71,12 +81,18 @@ export class ViewCopies {
 
   /**
    * Returns the copy, updated to the state of the snapshot, which may be older or newer than the copy. Undefined if there is no
-   * copy.
+   * copy with these columns.
    */
-  private async rowsAt(table: RunningTable, snapshot: StoreSnapshot, run: QueryRun): Promise<SortedRows | undefined> {
+  private async rowsAt(
+    table: RunningTable,
+    snapshot: StoreSnapshot,
+    positions: readonly number[],
+    run: QueryRun,
+  ): Promise<SortedRows | undefined> {
     const { materialization } = table;
     const copy = this.copies.get(materialization);
     if (copy === undefined || copy.since.problem !== undefined) return undefined;
+    if (!includesAll(copy.rows.packed.positions, positions)) return undefined;
     const changes = [...copy.outdated, ...(copy.since.retainedBytes > 0 ? [copy.since.changedKeys()] : [])];
     if (snapshot.retainedBytes > 0) changes.push(snapshot.changedKeys());
     this.copies.delete(materialization);
@@ -95,49 +111,62 @@ export class ViewCopies {
     return rows;
   }
 
-  /** Scans the store, and collects a copy on the way, unless the view is too large or another scan is collecting one. */
+  /** Scans the store, and collects a copy on the way, unless the columns are too large or another scan is collecting one. */
   private async scanAndCopy(
     table: RunningTable,
     snapshot: StoreSnapshot,
-    source: Source,
+    { source, positions }: { source: Source; positions: readonly number[] },
     run: QueryRun,
     visit: RowVisitor,
   ): Promise<void> {
     const { materialization } = table;
-    const isTooLarge = performance.now() - (this.oversized.get(materialization) ?? -Infinity) < IDLE_MS;
-    let collected: Row[] | undefined = isTooLarge || this.growing.has(materialization) ? undefined : [];
-    let [bytes, reservedBytes] = [0, 0];
+    const keyColumns = keyColumnsOf(source);
+    const needed = [...keyColumns.map(({ index }) => index), ...positions];
+    const wanted = [...needed, ...(this.copies.get(materialization)?.rows.packed.positions ?? [])];
+    const oversized = this.oversized.get(materialization);
+    const isTooLarge =
+      oversized && performance.now() - oversized.foundMs < IDLE_MS && includesAll(needed, oversized.positions);
+    let packed =
+      isTooLarge || this.growing.has(materialization) ? undefined : new PackedRows(rowFieldsOf(source).length);
     const stopCollecting = (): void => {
-      if (collected) this.growing.delete(materialization);
-      collected = undefined;
+      if (packed) this.growing.delete(materialization);
+      packed = undefined;
     };
-    if (collected) this.growing.set(materialization, 0);
+    const reserve = (): void => {
+      if (packed && !this.reserve(materialization, packed, { needed, wanted })) stopCollecting();
+    };
     try {
+      reserve();
       const entries = whileReadable(snapshot, () => (snapshot.store as Store).all());
       await run.forEach(entries, (entry) => {
         const row = materialization.rowOf(entry.key, entry.value, entry.timestampMs)!;
-        collected?.push(row);
-        if (collected && (bytes += bytesOfValue(row)) > reservedBytes) {
-          // Memory is reserved in steps, because each reservation examines all copies.
-          reservedBytes = bytes + this.bytesMax() / 256;
-          if (!this.reserve(materialization, reservedBytes)) stopCollecting();
-        }
+        if (packed && packed.add(row) % ROWS_IN_STEP === 0) reserve();
         return visit(row);
       });
-      if (collected && !run.isSatisfied)
-        this.keep(table, snapshot, await run.complete(SortedRows.of(keyColumnsOf(source), collected, bytes)));
+      reserve();
+      if (packed && !run.isSatisfied) this.keep(table, snapshot, await run.complete(SortedRows.of(keyColumns, packed)));
     } finally {
       stopCollecting();
     }
   }
 
-  /** Returns whether a growing copy may have this size. */
-  private reserve(materialization: Materialization, bytes: number): boolean {
-    if (bytes > this.bytesMax()) {
-      this.oversized.set(materialization, performance.now());
+  /**
+   * Returns whether a growing copy fits, after it has given up columns as necessary. The scan has `needed`, and `wanted` adds
+   * those of the view's previous copy.
+   */
+  private reserve(
+    materialization: Materialization,
+    packed: PackedRows,
+    { needed, wanted }: Record<"needed" | "wanted", readonly number[]>,
+  ): boolean {
+    const exceeds = (share: number) => SortedRows.bytesOf(packed) > share * this.bytesMax();
+    if (exceeds(WHOLE_COPY_SHARE)) packed.keepOnly(wanted);
+    if (exceeds(1)) packed.keepOnly(needed);
+    if (exceeds(1)) {
+      this.oversized.set(materialization, { positions: needed, foundMs: performance.now() });
       return false;
     }
-    this.growing.set(materialization, bytes);
+    this.growing.set(materialization, SortedRows.bytesOf(packed));
     this.expire();
     return this.bytes <= this.bytesMax();
   }
@@ -153,9 +182,10 @@ export class ViewCopies {
   }
 
   private expire(): void {
-    for (const [materialization, { since, usedMs }] of this.copies) {
+    for (const [materialization, { rows, since, usedMs }] of this.copies) {
       const isUseless = since.problem !== undefined || since.retainedBytes > CHANGED_BYTES_MAX;
-      if (isUseless || performance.now() - usedMs > IDLE_MS) this.drop(materialization);
+      const isWasteful = rows.packed.count > 2 * rows.count + REPLACED_ROWS_MIN;
+      if (isUseless || isWasteful || performance.now() - usedMs > IDLE_MS) this.drop(materialization);
     }
     for (const materialization of this.copies.keys()) if (this.bytes > this.bytesMax()) this.drop(materialization);
   }
@@ -167,6 +197,13 @@ export class ViewCopies {
     clearInterval(this.timer);
     this.timer = undefined;
   }
+}
+
+/** The positions of the values that the scan reads. A window needs ROWTIME without naming it. */
+function positionsOf({ query, source, used }: RowScan): number[] {
+  return rowFieldsOf(source).flatMap(({ name }, position) =>
+    !used || used.has(name) || (query.window && name === "ROWTIME") ? position : [],
+  );
 }
 
 function keyColumnsOf({ columns }: Source): KeyColumn[] {

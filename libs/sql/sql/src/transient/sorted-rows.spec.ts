@@ -1,6 +1,6 @@
 import { SeededRandom } from "@moldau/base";
 import { type Row, Types } from "@moldau/rows";
-import { bytesOfValue } from "./memory";
+import { PackedRows } from "./packed-rows";
 import { SortedRows } from "./sorted-rows";
 
 const KEY = [{ index: 1, type: Types.INTEGER }];
@@ -12,7 +12,14 @@ function complete<T>(steps: Generator<void, T>): T {
 it("returns each range of each version, while later versions split and empty its pages", () => {
   const random = new SeededRandom(1);
   const model = new Map<number | null, Row>([[null, ["no key", null]]]);
-  let rows = complete(SortedRows.of(KEY, [...model.values()], bytesOfValue(model.get(null)!)));
+  const packed = new PackedRows(2);
+  packed.add(model.get(null)!);
+  const textOf = (pages: Iterable<readonly number[]>) =>
+    [...pages]
+      .flat()
+      .map((each) => packed.rowAt(each, [0, 1]))
+      .join();
+  let rows = complete(SortedRows.of(KEY, packed));
   const versions: { rows: SortedRows; expected: Row[] }[] = [];
   for (let round = 0; round < 12; round++) {
     const start = random.below(1500) - 700;
@@ -33,9 +40,9 @@ it("returns each range of each version, while later versions split and empty its
   for (const { rows: version, expected } of versions) {
     const [from, to] = [random.below(1500) - 700, random.below(1500)];
     const within = expected.filter(([, key]) => key !== null && (key as number) >= from && (key as number) <= to);
-    expect([...version.within({})].flat(1).join()).toBe(expected.join());
-    expect([...version.within({ from, to })].flat(1).join()).toBe(within.join());
-    expect([...version.within({ from, to }, true)].flat(1).join()).toBe(within.toReversed().join());
-    expect(version.bytes).toBe(expected.reduce((sum, row) => sum + bytesOfValue(row), 0));
+    expect(textOf(version.within({}))).toBe(expected.join());
+    expect(textOf(version.within({ from, to }))).toBe(within.join());
+    expect(textOf(version.within({ from, to }, true))).toBe(within.toReversed().join());
+    expect(version.count).toBe(expected.length);
   }
 });

@@ -1,6 +1,6 @@
-// An immutable list of rows in the order of their keys, divided into pages. A change makes a new version that shares the
-// unchanged pages, so a running scan can keep an old version. `of` and `with` are generators that yield between steps, so
-// that the caller can let other work run.
+// An immutable list of packed rows in the order of their keys, as pages of their numbers. A change appends its row, and makes a
+// new version that shares the unchanged pages, so a running scan can keep an old version. `of` and `with` are generators that
+// yield between steps, so that the caller can let other work run.
 
 import { type DataType, type Row, Types, type Value } from "@moldau/rows";
 import { canonicalText, compareValues, isContainer } from "../values/compare";
@@ -8,11 +8,12 @@ import { hasLooseEquality } from "../values/meanings";
 import { orderOf } from "../values/order";
 import { holdsTimes } from "../values/time-text";
 import type { Range } from "./access";
-import { bytesOfValue } from "./memory";
+import type { PackedRows } from "./packed-rows";
 import { sortInSteps } from "./sorting";
 
 const PAGE_ROWS = 256;
 const CHANGES_IN_STEP = 64;
+const NUMBER_BYTES = 8;
 
 /** The position and the type of a key column in the rows. */
 export interface KeyColumn {
@@ -46,55 +47,63 @@ function lowerBound<T>(items: readonly T[], isBefore: (item: T) => boolean): num
 
 export class SortedRows {
   private constructor(
+    /** All versions share it. It also has the rows that changes have replaced. */
+    readonly packed: PackedRows,
     private readonly columns: readonly (KeyColumn & { compare(a: Value, b: Value): number })[],
     /** No page is empty. */
-    private readonly pages: readonly (readonly Row[])[],
-    /** An estimate of the heap. */
-    readonly bytes: number,
+    private readonly pages: readonly (readonly number[])[],
+    readonly count: number,
   ) {}
 
-  /** The keys of the rows are distinct. `bytes` is the sum of their `bytesOfValue`. */
-  static *of(keyColumns: readonly KeyColumn[], rows: readonly Row[], bytes: number): Generator<void, SortedRows> {
+  /** An estimate of the memory that these rows need once they are sorted. */
+  static bytesOf(packed: PackedRows): number {
+    return packed.bytes + NUMBER_BYTES * packed.count;
+  }
+
+  /** The keys of the rows are distinct. */
+  static *of(keyColumns: readonly KeyColumn[], packed: PackedRows): Generator<void, SortedRows> {
     const columns = keyColumns.map((column) => ({ ...column, compare: totalOrderOf(column.type) }));
-    const sorted = yield* sortInSteps(rows, (a, b) => {
+    const numbers = new Array<number>(packed.count);
+    for (let number = 0; number < numbers.length; number++) numbers[number] = number;
+    const sorted = yield* sortInSteps(numbers, (a, b) => {
       for (const { index, compare } of columns) {
-        const order = compare(a[index]!, b[index]!);
+        const order = compare(packed.valueAt(a, index), packed.valueAt(b, index));
         if (order !== 0) return order;
       }
       return 0;
     });
     const pages = [];
     for (let start = 0; start < sorted.length; start += PAGE_ROWS) pages.push(sorted.slice(start, start + PAGE_ROWS));
-    return new SortedRows(columns, pages, bytes);
+    return new SortedRows(packed, columns, pages, sorted.length);
   }
 
   /** The version in which each of the keys has the row of `rowOf`, or none. */
   *with(keys: Iterable<Row>, rowOf: (key: Row) => Row | undefined): Generator<void, SortedRows> {
     const pages = [...this.pages];
-    let [bytes, count] = [this.bytes, 0];
+    let [count, changes] = [this.count, 0];
     for (const key of keys) {
-      if (++count % CHANGES_IN_STEP === 0) yield;
+      if (++changes % CHANGES_IN_STEP === 0) yield;
       const row = rowOf(key);
-      const isBefore = (each: Row) => this.compareToKey(each, key) < 0;
+      const isBefore = (each: number) => this.compareToKey(each, key) < 0;
       // A key beyond the last row goes into the last page.
       const firstCandidate = lowerBound(pages, (page) => isBefore(page.at(-1)!));
       const number = Math.max(0, Math.min(firstCandidate, pages.length - 1));
       const old = pages[number] ?? [];
       const place = lowerBound(old, isBefore);
-      const replaced = old[place] && this.compareToKey(old[place], key) === 0 ? old[place] : undefined;
-      bytes += (row ? bytesOfValue(row) : 0) - (replaced ? bytesOfValue(replaced) : 0);
-      const page = old.toSpliced(place, replaced ? 1 : 0, ...(row ? [row] : []));
+      const isPresent = place < old.length && this.compareToKey(old[place]!, key) === 0;
+      const page = old.toSpliced(place, isPresent ? 1 : 0, ...(row ? [this.packed.add(row)] : []));
+      count += page.length - old.length;
       const parts = page.length > 2 * PAGE_ROWS ? [page.slice(0, PAGE_ROWS), page.slice(PAGE_ROWS)] : [page];
       pages.splice(number, 1, ...parts.filter((part) => part.length > 0));
     }
-    return new SortedRows(this.columns, pages, bytes);
+    return new SortedRows(this.packed, this.columns, pages, count);
   }
 
-  /** The rows whose first key column is in the range, a page at a time. */
-  *within({ from, to }: Range<Value>, isDescending = false): Iterable<readonly Row[]> {
+  /** The numbers of the rows whose first key column is in the range, a page at a time. */
+  *within({ from, to }: Range<Value>, isDescending = false): Iterable<readonly number[]> {
     const { index, compare } = this.columns[0]!;
-    const isBelow = (row: Row) => from !== undefined && compare(row[index]!, from) < 0;
-    const isNotAbove = (row: Row) => to === undefined || compare(row[index]!, to) <= 0;
+    const isBelow = (row: number) => from !== undefined && compare(this.packed.valueAt(row, index), from) < 0;
+    const isNotAbove = (row: number) => to === undefined || compare(this.packed.valueAt(row, index), to) <= 0;
     const first = lowerBound(this.pages, (page) => isBelow(page.at(-1)!));
     const last = lowerBound(this.pages, (page) => isNotAbove(page[0]!)) - 1;
     for (let step = 0; step <= last - first; step++) {
@@ -106,9 +115,9 @@ export class SortedRows {
     }
   }
 
-  private compareToKey(row: Row, key: Row): number {
+  private compareToKey(row: number, key: Row): number {
     for (const [position, { index, compare }] of this.columns.entries()) {
-      const order = compare(row[index]!, key[position]!);
+      const order = compare(this.packed.valueAt(row, index), key[position]!);
       if (order !== 0) return order;
     }
     return 0;
