@@ -67,6 +67,31 @@ describe("the JSON scanner", () => {
     );
   });
 
+  it("reads decimals and microseconds, also damaged ones, as the general reader does", async () => {
+    const exact = fieldsOf({ N: Types.decimal(20, 2), M: Types.MICRO_TIMESTAMP });
+    const [scan, readExact, writeExact] = [
+      jsonScanner(exact),
+      jsonReader(Types.struct(exact)),
+      jsonWriter(Types.struct(exact)),
+    ];
+    await fc.assert(
+      fc.property(
+        fc.integer(),
+        fc.maxSafeInteger(),
+        fc.nat(),
+        fc.constantFrom(...Buffer.from("0239.-eZ")),
+        (digits, micros, at, byte) => {
+          const row = [new Decimal(BigInt(digits), 2), micros];
+          expect(scan(Buffer.from(writeExact(row)))).toEqual(row);
+          const payload = damaged(Buffer.from(writeExact(row)), at, byte);
+          const scanned = scan(payload);
+          if (scanned) expect(scanned).toEqual(readExact(textOf(payload)));
+        },
+      ),
+      RUNS,
+    );
+  });
+
   it.each([
     ' { "i" : 1 , "x" : [ { "y" : [ ] } , true ] , "s" : "a\\u00e9\\n" } ',
     '{"I":"7","L":1.9,"D":-5E-1,"S":{"a":1.50},"N":1e2,"B":"TRUE"}',

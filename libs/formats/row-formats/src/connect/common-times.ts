@@ -7,7 +7,6 @@ const DASH = 0x2d;
 const COLON = 0x3a;
 const POINT = 0x2e;
 const T = 0x54;
-const Z = 0x5a;
 const SECONDS_END = "2024-01-31T23:59:01".length;
 const MONTH_DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 
@@ -15,7 +14,7 @@ const MONTH_DAYS = [31, 29, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
 export function commonMicrosOf(logical: LogicalType): ((value: Value) => number | undefined) | undefined {
   if ((logical.kind !== "timestamp" && logical.kind !== "instant") || logical.digits !== 6) return undefined;
   return (value) => {
-    if (typeof value === "string") return microsOfText(value);
+    if (typeof value === "string") return value.endsWith("Z") ? microsOfText(value, value.length - 1) : undefined;
     // Adding 0 turns -0 into 0.
     return Number.isSafeInteger(value) ? (value as number) + 0 : undefined;
   };
@@ -31,10 +30,9 @@ function numberAt(text: string, start: number, length: number): number {
   return number;
 }
 
-/** Parses a text such as `2024-01-31T23:59:01.5Z`, with up to six decimal places. Returns undefined for any other form. */
-function microsOfText(text: string): number | undefined {
-  const end = text.length - 1;
-  if (end < SECONDS_END || text.charCodeAt(end) !== Z || text.charCodeAt(10) !== T) return undefined;
+/** Parses a text such as `2024-01-31T23:59:01.5`, with up to six decimal places. Returns undefined for any other form. */
+export function microsOfText(text: string, end = text.length): number | undefined {
+  if (end < SECONDS_END || text.charCodeAt(10) !== T) return undefined;
   if (text.charCodeAt(4) !== DASH || text.charCodeAt(7) !== DASH) return undefined;
   if (text.charCodeAt(13) !== COLON || text.charCodeAt(16) !== COLON) return undefined;
   const places = Math.max(end - SECONDS_END - 1, 0);
@@ -48,7 +46,7 @@ function microsOfText(text: string): number | undefined {
   const hours = numberAt(text, 11, 2);
   const minutes = numberAt(text, 14, 2);
   const seconds = numberAt(text, 17, 2);
-  if (minutes > 59 || seconds > 59) return undefined;
+  if (hours > 23 || minutes > 59 || seconds > 59) return undefined;
   let fraction = numberAt(text, SECONDS_END + 1, places);
   for (let place = places; place < 6; place++) fraction *= 10;
   const whole = (daysOf(date) * DAY_MS + (hours * 3600 + minutes * 60 + seconds) * 1000) * 1000;

@@ -4,7 +4,9 @@ import { isUtf8 } from "node:buffer";
 import { JsonByte, JsonScanner, SCAN_GIVEN_UP, startsJsonNumber } from "@moldau/base";
 import { type DataType, type Field, type Row, type Value, ValueError } from "@moldau/rows";
 import { bufferOf } from "../bytes";
+import { microsOfText } from "../connect/common-times";
 import type { Misfit } from "../misfit";
+import { parseScalar } from "../scalars";
 import { hiddenField, type JsonOptions, jsonReader, optionsOfField } from "./read-json";
 
 const { QUOTE, COMMA, COLON, OPEN_OBJECT, CLOSE_OBJECT } = JsonByte;
@@ -37,7 +39,7 @@ export function jsonScanner(
 }
 
 /**
- * Returns the scan for one value. Short integers, strings, structs and null are read directly. Any other value is skipped,
+ * Returns the scan for one value. Short integers, decimals, strings, common timestamps, structs and null are read directly. Any other value is skipped,
  * and its text is passed to the general reader.
  */
 function scanOf(type: DataType, options: JsonOptions): Scan {
@@ -51,6 +53,12 @@ function scanOf(type: DataType, options: JsonOptions): Scan {
     if (isNumber && startsJsonNumber(byte)) {
       const value = scanner.number();
       if (kind === "INTEGER" ? (value | 0) === value : !Number.isNaN(value)) return value;
+    } else if (kind === "DECIMAL" && startsJsonNumber(byte)) {
+      scanner.number();
+      return parseScalar(type, scanner.bytes.toString("latin1", start, scanner.at));
+    } else if (byte === QUOTE && kind === "TIMESTAMP(6)") {
+      const micros = microsOfText(stringAt(scanner));
+      if (micros !== undefined) return micros;
     } else if (byte === QUOTE && kind === "STRING") return stringAt(scanner);
     else if (byte === OPEN_OBJECT && struct) return struct(scanner);
     else if (scanner.acceptNull()) return null;
