@@ -29,7 +29,7 @@ import { hasReplacedKey, OtherKey } from "./replaced-keys";
 import { contextOf, planContext, type Session } from "./session";
 
 export interface TopologyOptions
-  extends Pick<Session, "functions" | "log">, Pick<PlanContext, "onColumn" | "budgetScale"> {
+  extends Pick<Session, "functions" | "log">, Pick<PlanContext, "onColumn" | "budgetScale" | "rowsInSlice"> {
   readonly registry?: RegistryPort | undefined;
 }
 
@@ -55,7 +55,8 @@ export function planOf(query: QueryDefinition, options: TopologyOptions): Persis
 
 /** @throws SqlError if a function or the registry that the view needs is missing */
 export function viewPlanOf(query: QueryDefinition, options: TopologyOptions): ViewPlan {
-  const context = { ...contextOfQuery(query, options), onColumn: options.onColumn, budgetScale: options.budgetScale };
+  const { onColumn, budgetScale, rowsInSlice } = options;
+  const context = { ...contextOfQuery(query, options), onColumn, budgetScale, rowsInSlice };
   const statement = parseStatement(query.select) as StatementOf<"createView">;
   return planView(statement, query.sources, context);
 }

@@ -234,3 +234,14 @@ it.each([
   expect(await contentOf(bench)).toBe(expected);
   expect(bench.warnings).toContainEqual(expect.stringContaining("write CREATE VIEW"));
 });
+
+it("pauses within a batch whose changes have many results", async () => {
+  const orders = Array.from({ length: 40 }, (_, n) => `INSERT INTO orders VALUES (1, 'tea', ${n});`).join("");
+  const bench = await shop(`
+    CREATE VIEW v AS SELECT COUNT(*), SUM(price * a.n) FROM items JOIN orders a ON a.item = name LEFT JOIN orders b ON b.id = maker;
+    ${orders} INSERT INTO items VALUES ('tea', 5, 1);`);
+  bench.pauses = 0;
+  await bench.run("INSERT INTO items VALUES ('tea', 7, 1);");
+  expect(await contentOf(bench)).toBe(`1600,${7 * 780 * 40}`);
+  expect(bench.pauses).toBeGreaterThan(2);
+});

@@ -49,6 +49,8 @@ export class Workbench {
   readonly columnStates: ColumnState[] = [];
   readonly warnings: string[] = [];
   readonly records: OutputRecord[] = [];
+  /** How often a view has interrupted its work. */
+  pauses = 0;
   private readonly stores = new Map<string, MemoryStore>();
   private readonly running = new Map<string, Running>();
   private delivered = 0;
@@ -83,7 +85,7 @@ export class Workbench {
         if (!topics.includes(input.topic)) continue;
         task.add(input.topic, [input]);
         while (task.process(1, 0) === 0 && task.queuedBytes(input.topic) > 0) await new Promise(setImmediate);
-        task.flush(0);
+        this.flush(task, 0);
       }
     }
   }
@@ -92,8 +94,13 @@ export class Workbench {
   tick(nowMs: number): void {
     for (const { task } of this.running.values()) {
       task.process(1, nowMs);
-      task.flush(nowMs);
+      this.flush(task, nowMs);
     }
+  }
+
+  private flush(task: Task, nowMs: number): void {
+    task.flush(nowMs);
+    while (!task.drain(nowMs) && task.nextDeadlineMs() === 0) this.pauses++;
   }
 
   /** The columns of each record in the topic of a stream or table. */
@@ -158,6 +165,7 @@ export class Workbench {
       registry: this.ports.registry,
       log,
       onColumn,
+      rowsInSlice: 5,
     });
     const plan = topology.plan(started.id, { singleTask: true });
     await Promise.all(plan.prepareSerdes());

@@ -98,6 +98,8 @@ export interface RunningQuery {
 /** The runtime's errors end with advice for a streams application. */
 const RESET_ADVICE = /To start again from the input topics.*/;
 const SQL_RESET_ADVICE = "To start again, drop the query's result with DELETE TOPIC, and create it again.";
+/** A view outside the shared graph lets requests and heartbeats run after this many intermediate rows. */
+const VIEW_ROWS_IN_SLICE = 20_000;
 const ERRORS_MAX = 10;
 /** Longer than the election of a new partition leader usually takes. */
 const STALL_MS_MAX = 10_000;
@@ -439,7 +441,14 @@ export class HostedQuery {
     if (query.sink.view) requireExactlyOnce(settings);
     const { onColumn } = new MissingColumns(query, this.services.incidents);
     const budgetScale = (settings.viewBudgetPercent ?? 100) / 100;
-    const plan = topologyOf(query, { functions, registry, log, onColumn, budgetScale });
+    const plan = topologyOf(query, {
+      functions,
+      registry,
+      log,
+      onColumn,
+      budgetScale,
+      rowsInSlice: VIEW_ROWS_IN_SLICE,
+    });
     this.plan = plan.topology.plan(query.applicationId);
     this.progress = "starting";
     const topology: RunningTopology = runtime.add(query.applicationId, plan.topology, {

@@ -51,6 +51,8 @@ export interface QueryContext {
 export interface PlanContext extends QueryContext {
   /** Multiplies the budget of a view that runs as a topology. */
   readonly budgetScale?: number | undefined;
+  /** A view's task pauses after this many intermediate rows, until it is polled again. By default, it never pauses. */
+  readonly rowsInSlice?: number | undefined;
   /**
    * The serde of a source's keys, without their window, or of its values. Its rows have the given columns of the source. A column
    * or field that is not in `used` is null if its value is invalid. `log` replaces that of the context for its warnings.

@@ -26,7 +26,7 @@ import type { Layout } from "../../planner/layout";
 import type { Keying, Operator } from "../operators/operator";
 import type { Change } from "../state/state";
 import { TextState } from "../state/text-state";
-import { BatchBudget } from "./batch-budget";
+import { Backlog, TaskAccount } from "./backlog";
 
 export type ChangeStream = KStream<unknown, readonly Change[]>;
 
@@ -77,6 +77,8 @@ interface BatchOptions {
   readonly needsStart?: boolean;
   /** With this interval, the empty key is also processed without changes from then on. */
   readonly tickMs?: number;
+  /** Whether the changes of one key may be applied in several parts. */
+  readonly splitsKeys?: boolean;
 }
 
 /** An estimate of a change, its row and its slot in a map. */
@@ -86,6 +88,8 @@ const BATCH_BYTES_MAX = 8 << 20;
 const FORWARDED_MAX = 1000;
 const RECORD_CHARACTERS_MAX = 32 * 1024;
 const TICK_MS = 1000;
+/** The changes in the first part of a key. The later parts get so many that each fills about one slice. */
+const FIRST_PART_CHANGES = 4;
 export const EMPTY_KEY = "[]";
 
 export function textStore(name: string): StoreBuilder<TextStore> {
@@ -94,17 +98,32 @@ export function textStore(name: string): StoreBuilder<TextStore> {
 
 const flushesOfTask = (): (() => boolean)[] => [];
 
+/** Yields the changes of a key in parts. The caller applies each before it takes the next, which shows what a change costs. */
+function* partsOf(changes: KeyChanges, backlog: Backlog): Iterable<KeyChanges> {
+  const { inputs } = changes;
+  if (inputs.every(({ length }) => length <= FIRST_PART_CHANGES)) return yield changes;
+  for (const [side, all] of inputs.entries()) {
+    for (let start = 0, count = FIRST_PART_CHANGES; start < all.length;) {
+      const before = backlog.spent;
+      yield { ...changes, inputs: inputs.map((_, each) => (each === side ? all.slice(start, start + count) : [])) };
+      start += count;
+      count = Math.ceil((count * backlog.rowsInSlice) / Math.max(count, backlog.spent - before));
+    }
+  }
+}
+
 /** The topology of a view under construction. Stored views depend on the names of its stores and topics, and so on the order of calls. */
 export class ViewSteps {
   readonly builder: StreamsBuilder = withOwnKeyChecks(new StreamsBuilder());
   readonly partitions: number;
   /** Whether all steps run in the task that reads the sources. */
   readonly isSingleTask: boolean;
-  readonly context: PlanContext & { readonly account: BatchBudget };
+  readonly context: PlanContext & { readonly account: TaskAccount };
   private count = 0;
+  private readonly backlogOfTask = () => new Backlog(this.context.account, this.context);
 
   constructor(context: PlanContext, { partitions, view }: Source) {
-    this.context = { ...context, account: new BatchBudget(context.budgetScale) };
+    this.context = { ...context, account: new TaskAccount() };
     this.partitions = partitions;
     this.isSingleTask = view?.followsCommits ?? false;
   }
@@ -134,7 +153,11 @@ export class ViewSteps {
         });
         return (changes) => process(changes.key, changes.inputs);
       },
-      { needsStart: operator.wakes !== undefined, ...(operator.wakes === "withTime" && { tickMs: TICK_MS }) },
+      {
+        needsStart: operator.wakes !== undefined,
+        splitsKeys: !operator.prefersBatches,
+        ...(operator.wakes === "withTime" && { tickMs: TICK_MS }),
+      },
     );
     return { layout, branches: [{ stream, isInternal: true, placedBy: operator.placedBy }] };
   }
@@ -191,7 +214,7 @@ export class ViewSteps {
     name: string,
     inputs: readonly KeyedInput[],
     open: Open,
-    { stores = [], tickMs, needsStart = false }: BatchOptions = {},
+    { stores = [], tickMs, needsStart = false, splitsKeys = false }: BatchOptions = {},
   ): ChangeStream {
     const codecs = inputs.map(({ layout, types, keyOf }) => ({
       keyOf,
@@ -219,6 +242,18 @@ export class ViewSteps {
       };
       const process = open({ step, emit, store: (stores[0] && storeIn(task, stores[0])) as TextStore });
 
+      const backlog = task.shared(this.backlogOfTask);
+      const batches = backlog.addStep();
+      function* apply(groups: Iterable<KeyChanges>): Iterator<void> {
+        for (const group of groups) {
+          for (const part of splitsKeys ? partsOf(group, backlog) : [group]) {
+            [task.timestampMs, task.headers] = [latestMs, latestHeaders];
+            yield process(part);
+          }
+        }
+        forwardResults();
+      }
+
       const flush = (): boolean => {
         if (bytes === 0 && !isEmptyKeyDue) return false;
         const groups = new Map<string, KeyChanges>();
@@ -235,19 +270,18 @@ export class ViewSteps {
         const changeCount = pending.reduce((sum, { size }) => sum + size, 0);
         task.cache.bytes -= bytes;
         [pending, bytes, isEmptyKeyDue] = [inputs.map(() => new Map<string, NetChange>()), 0, false];
-        [task.timestampMs, task.headers] = [latestMs, latestHeaders];
-        this.context.account.during(changeCount, () => {
-          for (const group of groups.values()) process(group);
-        });
-        forwardResults();
+        backlog.add(batches, changeCount, apply(groups.values()));
         return true;
       };
 
       // Steps are created from the last to the first. Flushing them from the first on hides the halves of an update from later steps.
       const flushes = task.shared(flushesOfTask);
-      const flushAll = () => flushes.filter((each) => each()).length > 0;
+      const flushAll = () => flushes.filter((each) => backlog.isIdle && each()).length > 0;
       flushes.unshift(flush);
-      if (flushes.length === 1) step.onFlush(flushAll);
+      if (flushes.length === 1) {
+        step.onFlush(flushAll);
+        step.track(backlog);
+      }
       if (isEmptyKeyDue && tickMs !== undefined) {
         step.schedule(tickMs, "wallClockTime", () => {
           isEmptyKeyDue = true;
