@@ -335,4 +335,18 @@ describe("definitions of views", () => {
     expect(await rows(`SELECT name FROM ${lower}`)).toEqual([["Ada"]]);
     await client.query(`DROP VIEW ${lower}`);
   });
+
+  it("tell a schema in upper case from that in lower case", async () => {
+    await client.query("CREATE VIEW s.one AS SELECT name FROM customers WHERE id = 1");
+    for (const text of [`SELECT * FROM "S".one`, `DROP VIEW "S".one`, `CREATE VIEW wrong AS SELECT * FROM "S".one`])
+      await expect(client.query(text)).rejects.toMatchObject({ code: "42P01" });
+    await client.query(`BEGIN; SET LOCAL search_path = "S", public; CREATE VIEW draft AS SELECT name FROM customers WHERE id = 2;
+      ALTER VIEW draft RENAME TO one; CREATE VIEW two AS SELECT a.name AS a, b.name AS b FROM one a, s.one b; COMMIT`);
+    await eventually(async () => expect(await rows(`SELECT a, b FROM "S".two`)).toEqual([["Bob", "Ada"]]));
+    const schemas = () => rows("SELECT schemaname FROM pg_views WHERE viewname = 'one' ORDER BY 1");
+    expect(await schemas()).toEqual([["S"], ["s"]]);
+    await client.query(`DROP SCHEMA "S" CASCADE`);
+    expect(await schemas()).toEqual([["s"]]);
+    await client.query("DROP VIEW s.one");
+  });
 });

@@ -76,8 +76,8 @@ export function moneyScaleOf(type: DataType): number | undefined {
 
 const TEXT_MEANINGS = new Map<unknown, DatabaseMeaning>([
   ["CITEXT", "citext"],
-  ["INET", "unordered"],
-  ["CIDR", "unordered"],
+  ["INET", "inet"],
+  ["CIDR", "inet"],
   ...["ISBN", "MACADDR", "MACADDR8"].map((name) => [name, "opaque"] as const),
   ...RANGE_KINDS.map((kind) => [kind.toUpperCase(), kind] as const),
 ]);

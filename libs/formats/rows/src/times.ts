@@ -3,6 +3,9 @@ import { excerpt, ValueError } from "./value-error";
 
 export const DAY_MS = 86_400_000;
 
+/** In captured columns, the ends of JavaScript's range of times stand for the infinities. */
+export const INFINITE_MS = 8.64e15;
+
 export interface CivilDate {
   readonly year: number;
   /** 1 to 12. */

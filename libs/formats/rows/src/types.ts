@@ -20,7 +20,8 @@ export type PrimitiveKind =
   | "TIMESTAMP(6)";
 
 /**
- * `unordered` is a type such as `inet`, whose text has another order than its values, or a bit string, whose text is not its number.
+ * `unordered` is a bit string, whose text is not its number. In a stored source, it can also be an `inet`, a `cidr` or a `timetz`.
+ * `inet` also stands for `cidr`.
  * `interval`, `difference` and `storedInterval` are intervals in microseconds. A `difference` of two times has less than 24 hours
  * besides its days. A `storedInterval`
  * comes from a table, and its months have been converted to days.
@@ -31,6 +32,7 @@ export type DatabaseMeaning =
   | "json"
   | "uuid"
   | "unordered"
+  | "inet"
   | "interval"
   | "difference"
   | "storedInterval"

@@ -287,7 +287,10 @@ describe("a view of columns whose values differ from PostgreSQL's", () => {
     ["SELECT term * 2 FROM t", "::INTERVAL"],
     ["SELECT term::TEXT FROM t", "::INTERVAL"],
     ["SELECT id FROM t WHERE ip > '9.0.0.1'", "no order"],
-    ["SELECT MAX(opens) FROM t", "no order"],
+    ["SELECT MAX(opens) FROM t", "can only be selected"],
+    ["SELECT id FROM t WHERE opens = '10:00+00'", "can only be selected"],
+    ["SELECT ip || '' FROM t", "Cast it to TEXT"],
+    ["SELECT id FROM t WHERE ip = '::0:1'", "cast the column to TEXT"],
     ["SELECT id FROM t ORDER BY ip LIMIT 1", "no order"],
   ])("rejects %s, and names the remedy", (select, remedy) => expect(resultOf(select)).rejects.toThrow(remedy));
 
@@ -295,6 +298,7 @@ describe("a view of columns whose values differ from PostgreSQL's", () => {
     ["SELECT EXTRACT(EPOCH FROM SUM(term::INTERVAL)) FROM t WHERE term::INTERVAL < INTERVAL '3 days'", "3600.000000"],
     ["SELECT MAX(term)::BIGINT / 1000 FROM t WHERE term > 5", "3600000"],
     ["SELECT ip, COUNT(*) FROM t WHERE ip = '10.0.0.1' AND '10.0.0.1' IN (SELECT ip FROM t) GROUP BY ip", "10.0.0.1,1"],
+    ["SELECT ip::TEXT, opens::TEXT FROM t WHERE ip = '10.0.0.1/32'", "10.0.0.1/32,10:00:00+00"],
     ["SELECT ip, term FROM t ORDER BY ip::TEXT LIMIT 1", "10.0.0.1,3600000000"],
     ["SELECT MAX(placed)::TEXT FROM t", "2025-03-01 10:00:00+00"],
     ["SELECT (placed + INTERVAL '1 day')::TEXT FROM t", "2025-03-02 10:00:00+00"],

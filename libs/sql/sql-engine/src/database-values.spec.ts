@@ -62,12 +62,19 @@ it.each([
   ["spans::TEXT", '{"1 year 2 mons 1 day 04:05:06.5","1 mon -2 days +03:00:00",00:00:00,-100:01:00,infinity}'],
   ["JSON_BUILD_ARRAY(COALESCE(id + 0.10, 0), CASE id WHEN 1 THEN 0 ELSE 0.5 END)::TEXT", "[1.10, 0]"],
   ["TO_JSONB(ROUND(id / 4.0, 3))::TEXT", "0.250"],
+  ["id * 10 / 3.0", "3.33333333333333330000"],
+  ["id * 2 / 3.0", "0.66666666666666666667"],
+  ["id * -200000 / 3.0", "-66666.66666666666700000000"],
+  ["COALESCE('1'::JSONB -> 0 ->> 'a', 'null'::JSONB ->> 0, '1'::JSONB ->> 1, '[2]'::JSONB ->> -1)", "2"],
 ])("computes %s", async (expression, expected) => expect(await resultOf(expression)).toBe(expected));
 
 it.each(["d - DATE '2020-01-01'", "t - TIMESTAMP '2020-01-01'", "EXTRACT(EPOCH FROM t)", "AGE(t, t)"])(
   "fails to compute %s",
   async (expression) => expect(await resultOf(expression)).toContain("test it with ISFINITE"),
 );
+
+it("fails at element 0 of a JSON scalar, which json lacks and jsonb has", async () =>
+  expect(await resultOf("id::TEXT::JSONB -> 0")).toContain("write #> '{0}'"));
 
 it.each([
   ["m::TEXT", "NUMERIC first"],

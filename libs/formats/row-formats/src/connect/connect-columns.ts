@@ -12,6 +12,7 @@ import {
   type Field,
   fromTwosComplement,
   hasMicros,
+  INFINITE_MS,
   isReal,
   logicalText,
   type LogicalType,
@@ -37,8 +38,6 @@ import { intervalPartsOf, postgresIntervalText } from "./interval-text";
 
 /** The type for PostgreSQL's `numeric` without a scale, whose quotients have up to 20 places. */
 const VARIABLE_DECIMAL = { ...Types.decimal(60, 20), hasVariableScale: true };
-/** The ends of JavaScript's range of times stand for PostgreSQL's infinities. */
-const TIME_MS_MAX = 8.64e15;
 /** The seconds of an interval's parts, from years to minutes. */
 const INTERVAL_PART_SECONDS = [31_557_600n, 2_629_800n, 86_400n, 3600n, 60n];
 
@@ -92,8 +91,9 @@ export function sqlTypeOf(type: DataType): DataType {
     case "duration":
       return logical.digits === 6 ? { kind: "BIGINT", meaning: "storedInterval" } : Types.BIGINT;
     case "bits":
-    case "zonedTime":
       return { kind: "STRING", meaning: "unordered" };
+    case "zonedTime":
+      return { kind: "STRING", meaning: "opaque" };
     case "json":
     case "uuid":
       return { kind: "STRING", meaning: logical.kind };
@@ -151,6 +151,13 @@ function specialConversion(from: DataType, to: DataType, times: TimeOptions): Co
 function logicalConversion(logical: LogicalType, to: DataType, times: TimeOptions): Conversion | undefined {
   if (logical.kind === "interval" && to.kind === "STRING" && to.meaning === "opaque")
     return (value) => postgresIntervalText(logical.read(value));
+  // PostgreSQL prints the minutes of an offset only if it has any.
+  if (logical.kind === "zonedTime" && to.kind === "STRING" && to.meaning === "opaque")
+    return (value) =>
+      logical
+        .read(value)
+        .replace(/Z$/, "+00")
+        .replace(/([+-]\d\d):00$/, "$1");
   if (to.kind === "STRING") return (value) => logicalText(logical, logicalInput(value));
   if (logical.kind === "interval" && to.kind === "BIGINT") return (value) => intervalMicros(logical.read(value));
   if (logical.kind === "decimal" && (to.kind === "DECIMAL" || to.kind === "DOUBLE")) {
@@ -167,7 +174,7 @@ function logicalConversion(logical: LogicalType, to: DataType, times: TimeOption
     };
   if (to.kind !== "DATE" && !isTime(to)) return undefined;
   if (logical.kind === "date" && to.kind === "DATE")
-    return (value) => withoutInfinity(logical.read(value), TIME_MS_MAX / DAY_MS);
+    return (value) => withoutInfinity(logical.read(value), INFINITE_MS / DAY_MS);
   const { kind } = withoutMicros(to);
   const fits =
     kind === "TIME" ? logical.kind === "time" : kind === "TIMESTAMP" && /^(?:timestamp|instant)$/.test(logical.kind);
@@ -197,7 +204,7 @@ function withoutInfinity(value: number, max: number): number {
 }
 
 function timeOf(nanos: bigint | number, to: DataType, { rejectsMicros }: TimeOptions): Value {
-  const bounded = typeof nanos === "number" ? BigInt(withoutInfinity(nanos, TIME_MS_MAX)) * NANOS_PER_UNIT[3] : nanos;
+  const bounded = typeof nanos === "number" ? BigInt(withoutInfinity(nanos, INFINITE_MS)) * NANOS_PER_UNIT[3] : nanos;
   if (rejectsMicros && !hasMicros(to) && (bounded / NANOS_PER_UNIT[6]) % 1000n !== 0n) throw lostMicros(to);
   return checkedInteger(to, checkedInt64(splitNanos(bounded, NANOS_PER_UNIT[hasMicros(to) ? 6 : 3]).units));
 }

@@ -1,9 +1,11 @@
 import {
   type DataType,
+  DAY_MS,
   formatDate,
   formatMicroTime,
   formatTime,
   formatTimestamp,
+  INFINITE_MS,
   type Row,
   type Value,
 } from "@moldau/rows";
@@ -20,9 +22,22 @@ const timeFormats = {
   TIMESTAMP: formatTimestamp,
 };
 
+const INFINITIES: Partial<Record<DataType["kind"], number>> = {
+  DATE: INFINITE_MS / DAY_MS,
+  TIMESTAMP: INFINITE_MS,
+  "TIMESTAMP(6)": INFINITE_MS * 1000,
+};
+
+function namingInfinities({ kind }: DataType, write: JsonWriter): JsonWriter {
+  const infinity = INFINITIES[kind];
+  return (value) =>
+    Math.abs(Number(value)) === infinity ? `"${(value as number) < 0 ? "-" : ""}infinity"` : write(value);
+}
+
 /**
  * Returns a function that prints values of the type as JSON. Numbers keep all their digits, and bytes are Base64. Dates and
- * times in milliseconds are numbers, or ISO 8601 text with `isoTimes`. Times in microseconds are always text.
+ * times in milliseconds are numbers, or ISO 8601 text with `isoTimes`. Times in microseconds are always text. With `isoTimes`, the
+ * infinities of a database have their names.
  */
 export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoTimes?: boolean } = {}): JsonWriter {
   switch (type.kind) {
@@ -30,12 +45,16 @@ export function jsonWriter(type: DataType, options: { omitsNulls?: boolean; isoT
     case "TIME":
     case "TIMESTAMP": {
       const format = timeFormats[type.kind];
-      return options.isoTimes ? (value) => (value === null ? "null" : `"${format(value as number)}"`) : String;
+      return options.isoTimes
+        ? namingInfinities(type, (value) => (value === null ? "null" : `"${format(value as number)}"`))
+        : String;
     }
     case "TIME(6)":
-    case "TIMESTAMP(6)":
+    case "TIMESTAMP(6)": {
       // A reader would take a number for milliseconds.
-      return (value) => (value === null ? "null" : `"${formatMicroTime(type, value as number)}"`);
+      const write: JsonWriter = (value) => (value === null ? "null" : `"${formatMicroTime(type, value as number)}"`);
+      return options.isoTimes ? namingInfinities(type, write) : write;
+    }
     case "STRING":
       return (value) =>
         value === null || NEEDS_ESCAPES.test(value as string) ? JSON.stringify(value) : `"${value as string}"`;

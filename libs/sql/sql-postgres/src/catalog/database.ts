@@ -58,7 +58,11 @@ function placeOf(source: Source, sources: Sources): Pick<Relation, "schema" | "n
   if (table !== "" && usualNames.includes(source.name.toUpperCase())) return { schema, name: table };
   const [, own, name] = (source.view && /^([^.]+)\.(.+)$/.exec(source.name)) || [];
   const upper = source.view && upperCaseViewName(name ?? source.name);
-  if (own !== undefined) return { schema: publicName(own, () => false), name: upper ?? publicName(name!, () => false) };
+  if (own !== undefined)
+    return {
+      schema: upperCaseViewName(own) ?? publicName(own, () => false),
+      name: upper ?? publicName(name!, () => false),
+    };
   return { schema: "public", name: upper ?? publicName(source.name, (each) => sources.has(each)) };
 }
 
@@ -75,12 +79,13 @@ function foldedColumns({ columns }: Source): Source["columns"] {
   return columns.map((column) => ({ ...column, name: publicName(column.name, (name) => names.has(name)) }));
 }
 
-/** The name that a view has in the catalog. It is the same object, unless the client has written it in upper case and in quotes. */
+/** The name that a view has in the catalog. It is the same object, unless the client has written it or its schema in upper case and in quotes. */
 export function asViewName(written: RelationName): RelationName {
   const { text, path, at } = written;
-  const name = storedViewName(path?.at(-1) ?? text);
-  if (name === (path?.at(-1) ?? text)) return written;
-  return path ? qualifiedName(path.with(-1, name), at) : { text: name, at };
+  const parts = path ?? [text];
+  const stored = parts.map((part, index) => (index < parts.length - 2 ? part : storedViewName(part)));
+  if (stored.every((part, index) => part === parts[index])) return written;
+  return path ? qualifiedName(stored, at) : { text: stored[0]!, at };
 }
 
 /**
@@ -96,7 +101,10 @@ export function inSession(written: RelationName, sources: Sources, database: Dat
 function inSearchPath(written: RelationName, sources: Sources, { name, settings }: Database): RelationName {
   const { text, path, at } = written;
   if (path === undefined) {
-    const names = settings.searchPath.map((schema) => qualifiedName([swapCase(schema), text], at));
+    const names = settings.searchPath.map((schema) => {
+      const ofView = qualifiedName([storedViewName(swapCase(schema)), text], at);
+      return sources.has(ofView.text) ? ofView : qualifiedName([swapCase(schema), text], at);
+    });
     const index = names.findIndex((each, position) => {
       const found = findRelation(each, sources);
       return found && placeOf(found, sources).schema === settings.searchPath[position];
@@ -116,10 +124,12 @@ export function findSource(written: RelationName, sources: Sources, database: Da
   return source && !hasOtherCase(source, written, sources) ? source : undefined;
 }
 
-/** Whether the client has written `"REP"`, and the source is the view `rep`. */
+/** Whether the client has written `"REP"` or `"S".rep`, and the source is the view `rep` or `s.rep`. */
 export function hasOtherCase(source: Source, written: RelationName, sources: Sources): boolean {
   if (!source.view || asViewName(written) === written) return false;
-  return placeOf(source, sources).name !== swapCase(written.path?.at(-1) ?? written.text);
+  const { schema, name } = placeOf(source, sources);
+  const [table, writtenSchema = schema] = (written.path ?? [written.text]).map(swapCase).reverse();
+  return name !== table || schema !== writtenSchema;
 }
 
 /** The source with the column names that a translated query uses. */

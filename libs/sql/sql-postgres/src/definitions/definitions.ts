@@ -97,7 +97,9 @@ export class Definitions {
   private changedName(written: RelationName): RelationName | undefined {
     const name = asViewName(written);
     const { text, path, at } = name;
-    const names = path ? [name] : this.settings.searchPath.map((schema) => qualifiedName([swapCase(schema), text], at));
+    const names = path
+      ? [name]
+      : this.settings.searchPath.map((schema) => qualifiedName([storedViewName(swapCase(schema)), text], at));
     const changed = names.find((each) => this.steps.some((step) => step.name === each.text));
     return changed && qualifiedName(changed.path!.slice(-2), at);
   }
@@ -135,7 +137,7 @@ export class Definitions {
       case "dropSchema": {
         const schema = definition.schema;
         const names = changes.names.filter(
-          (name) => name === qualifiedName([schema, name.split(".").at(-1)!], NO_SPAN).text,
+          (name) => name === qualifiedName([storedViewName(schema), name.split(".").at(-1)!], NO_SPAN).text,
         );
         if (definition.cascade || names.length === 0) return changes.dropAll(names, true);
         throw new PostgresError(

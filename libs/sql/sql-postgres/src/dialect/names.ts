@@ -17,12 +17,12 @@ export function publicName(name: string, isTaken: (name: string) => boolean): st
 /** The catalog's name of the view `rep` is REP, so that of the view `"REP"` needs a suffix. A topic can have it too. */
 const UPPER_CASE_SUFFIX = "-upper";
 
-/** The catalog's name for a view, given its name in a translated query. */
+/** The catalog's name for a view or its schema, given its name in a translated query. */
 export function storedViewName(name: string): string {
   return /[a-z]/.test(name) && !/[A-Z]/.test(name) ? swapCase(name) + UPPER_CASE_SUFFIX : name;
 }
 
-/** The name by which clients know a view that was created with a name in upper case. Undefined for other names. */
+/** The name by which clients know a view or a schema that was created with a name in upper case. Undefined for other names. */
 export function upperCaseViewName(stored: string): string | undefined {
   const name = stored.slice(0, -UPPER_CASE_SUFFIX.length);
   return storedViewName(swapCase(name)) === stored ? name : undefined;

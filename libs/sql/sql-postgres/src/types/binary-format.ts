@@ -4,6 +4,7 @@ import {
   DAY_MS,
   Decimal,
   hasMicros,
+  INFINITE_MS,
   type Int64,
   shortestFloat,
   splitMicros,
@@ -13,7 +14,7 @@ import { PostgresError } from "../errors";
 import { decodeText, Fields } from "../wire/fields";
 import { int16, int32 } from "../wire/messages";
 import { postgresTypeOf, type PostgresType, scalarNameOf, type ScalarName } from "./postgres-types";
-import { dateText, INFINITE_MS, intervalPartsOf, printerOf, timestampText, timeText } from "./text-format";
+import { dateText, intervalPartsOf, printerOf, timestampText, timeText } from "./text-format";
 
 /** Binary dates and timestamps count from 2000-01-01. */
 const EPOCH_DAYS = 10_957;

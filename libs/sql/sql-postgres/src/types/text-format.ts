@@ -6,6 +6,7 @@ import {
   type Decimal,
   formatMicros,
   hasMicros,
+  INFINITE_MS,
   type Int64,
   splitMicros,
   Types,
@@ -15,9 +16,6 @@ import { asArrayElement, standardConverterOf } from "@moldau/sql";
 import { scalarNameOf } from "./postgres-types";
 
 type Print = (value: never) => string;
-
-/** A captured infinity is the first or the last millisecond that JavaScript has. */
-export const INFINITE_MS = 8.64e15;
 
 /** Returns the function that prints values other than NULL. */
 export function printerOf(type: DataType): (value: Value) => string {

@@ -24,6 +24,7 @@ import {
 } from "../values/database-types";
 import { type IntegerKind, integerOperations, overflowHandler } from "../values/integers";
 import { checkLength } from "../values/limits";
+import { postgresQuotient } from "../values/quotients";
 import { compileMoneyScaling } from "./money";
 import { atCompileTime, coerce, constant, type Context, mismatch, type Operand } from "./operand";
 import type { Evaluate } from "./scope";
@@ -43,12 +44,12 @@ const DOUBLE: Operations<number> = {
   "%": (a, b) => a % b,
 };
 
-function decimalOperations(scale: number): Operations<Decimal> {
+function decimalOperations(scale: number, hasPostgresPlaces: boolean): Operations<Decimal> {
   return {
     "+": (a, b) => a.add(b),
     "-": (a, b) => a.subtract(b),
     "*": (a, b) => a.multiply(b),
-    "/": (a, b) => a.divide(b, scale, "half-up"),
+    "/": (a, b) => (hasPostgresPlaces ? postgresQuotient(a, b, scale) : a.divide(b, scale, "half-up")),
     "%": (a, b) => a.remainder(b),
   };
 }
@@ -92,8 +93,8 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
   if (left.type?.kind === "DATE" || left.type?.kind.startsWith("TIMESTAMP"))
     return compileDayArithmetic(node, left, right);
   const { isStrict, hasLenientTypes } = context.scope.environment;
-  const hasMoney = isStrict && !hasLenientTypes;
-  const scaled = hasMoney && compileMoneyScaling(node, left, right);
+  const hasStrictTypes = isStrict === true && !hasLenientTypes;
+  const scaled = hasStrictTypes && compileMoneyScaling(node, left, right);
   if (scaled) return scaled;
   const [a, b] = [left.type ?? right.type, right.type ?? left.type];
   const apply = (type: DataType, operation: Operation, leftType = type, rightType = type): Operand => ({
@@ -123,11 +124,11 @@ export function compileArithmetic(node: ExpressionOf<"arithmetic">, context: Con
   if (type.precision > DECIMAL_PRECISION_MAX) {
     throw new SqlError(`The result would have more than ${DECIMAL_PRECISION_MAX} digits. CAST an operand.`, at);
   }
-  const isSumOfMoney = hasMoney && "+-".includes(operator);
+  const isSumOfMoney = hasStrictTypes && "+-".includes(operator);
   const isVariable = isStrict === true && (operator === "/" || [a, b].some(hasVariableScale));
   return apply(
     withMoneyScale(withVariableScale(type, isVariable), isSumOfMoney ? moneyScaleOf(common) : undefined),
-    decimalOperations(type.scale)[operator],
+    decimalOperations(type.scale, hasStrictTypes && ![a, b].some(hasVariableScale))[operator],
     asDecimal(a),
     asDecimal(b),
   );

@@ -1,10 +1,9 @@
 // PostgreSQL's infinite dates and timestamps are stored as the ends of JavaScript's range of times, with which a computation would
 // give a finite result. An expression therefore computes with a stand-in, and its result is replaced.
-import { type DataType, Types, type Value, ValueError } from "@moldau/rows";
+import { type DataType, INFINITE_MS, Types, type Value, ValueError } from "@moldau/rows";
 import { unitName } from "../functions/postgresql/dates";
 import { type Expression, roundedTimeOf } from "../syntax";
 import { converterOf } from "../values/convert";
-import { INFINITE_MS } from "../values/standard-casts";
 import type { Operand } from "./operand";
 
 /** The result for an infinite operand with this sign. @throws ValueError */

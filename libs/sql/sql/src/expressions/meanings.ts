@@ -13,6 +13,7 @@ import {
   resolveDatabaseType,
   SqlError,
 } from "../syntax";
+import { addressLiteral, addressText } from "../values/addresses";
 import { isNumeric } from "../values/common-type";
 import { hasVariableScale, paddingOf } from "../values/database-types";
 import { checkedJson, jsonbText } from "../values/json-text";
@@ -158,6 +159,7 @@ const isText = (node: Expression): node is Expression & { value: string } =>
 function canonicalLiteral({ value, at }: Expression & { value: string }, meaning: DatabaseMeaning): string {
   try {
     if (rangeKindOf(meaning)) return comparableText(value, meaning);
+    if (meaning === "inet") return addressLiteral(value);
     return meaning === "uuid" ? uuidText(value) : jsonbText(checkedJson(value));
   } catch (error) {
     throw error instanceof ValueError ? new SqlError(`Invalid value: ${error.message}.`, at) : error;
@@ -231,6 +233,9 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   }
   if (!definition && BUILDS_JSON.test(name.text)) return plain(node, choicesAsJson(node, site), true);
   if (definition?.readsMeanings) return plain(node, undefined, true);
+  const element = !definition && elementOfMember(node, site);
+  if (element) return plain(node, new Map([[first, context.compile(element, context)]]));
+  if (name.text === "SHOWN_TEXT" && !definition) return withoutMeaning(operandOf(first));
   if (name.text === "COMPARABLE_TEXT" && !definition)
     return withoutMeaning(comparable(operandOf(first), meaningOf(operandOf(first).type), site));
   if (/^(?:EXTRACT|DATE_PART)$/.test(name.text) && args.length === 2) {
@@ -273,6 +278,14 @@ function compileCall(node: Call, site: Site): Operand | undefined {
   };
 }
 
+/** In `x -> 0 -> 'key'`, it does not matter whether a scalar `x` is its own element 0. Returns `x -> 0` in a form that accepts one. */
+function elementOfMember({ name, args: [inner, key] }: Call, { context }: Site): Call | undefined {
+  if (!/^JSON_MEMBER(?:_TEXT)?$/.test(name.text) || !key || !isText(key)) return undefined;
+  if (inner?.kind !== "call" || inner.name.text !== "JSON_MEMBER" || context.scope.substitute?.(inner))
+    return undefined;
+  return { ...inner, name: { ...inner.name, text: "JSON_CONTAINER_MEMBER" } };
+}
+
 /** Reads the string literals among the arguments as UUIDs, if another one is an array of them. */
 function withCanonicalUuids(args: readonly Expression[], operandOf: Site["operandOf"]): Map<Expression, Operand> {
   const hasUuids = args.some((arg) => {
@@ -312,6 +325,7 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
     return operand;
   const asText = (): Operand => {
     if (meaningOf(operand.type) === "difference") return mapped(operand, Types.STRING, differenceText);
+    if (meaningOf(operand.type) === "inet") return mapped(operand, Types.STRING, addressText);
     if (isNotation(operand.type)) return withoutMeaning(operand);
     return plain({ ...node, type: { kind: "STRING", at } });
   };
@@ -344,6 +358,7 @@ function compileCast(node: ExpressionOf<"cast">, { context, operandOf, plain }: 
   if (operand.type !== null && operand.type.kind !== "STRING") throw mismatch(operand, "text");
   if (rangeKindOf(meaning))
     return mapped(metered(operand, context), type, (text: string) => comparableText(text, meaning));
+  if (meaning === "inet") return mapped(operand, type, addressLiteral);
   const readJson =
     name === "JSONB" ? (text: string) => jsonbText(checkedJson(text)) : (text: string) => checkedJson(text) && text;
   const read = name === "UUID" ? uuidText : readJson;

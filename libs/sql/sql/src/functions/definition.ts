@@ -15,7 +15,8 @@ export interface Semantics {
   readonly joinsScalarSubqueries: boolean;
   /**
    * Arrays and bit strings are treated as their texts, infinite times as finite ones, and money as a decimal. A cast to SMALLINT
-   * accepts any INTEGER, a lambda cannot compute with NULL, regular expressions are Java's, and JSON drops trailing zeros.
+   * accepts any INTEGER, a lambda cannot compute with NULL, regular expressions are Java's, JSON drops trailing zeros,
+   * a JSON scalar has no element, and a quotient has all the places of its type.
    */
   readonly hasLenientTypes: boolean;
   /** A push or persistent query fails instead of skipping a record, or of writing NULL for an expression that has failed. */

@@ -41,6 +41,7 @@ const POSTGRESQL_TYPES: ReadonlyMap<string, DataType> = new Map<string, DataType
 
 const TEXT_MEANINGS: ReadonlyMap<string, DatabaseMeaning> = new Map([
   ["CITEXT", "citext"],
+  ["INET", "inet"],
   ["JSON", "json"],
   ["JSONB", "json"],
   ["UUID", "uuid"],

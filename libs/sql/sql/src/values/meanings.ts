@@ -2,6 +2,7 @@
 // which database type it stands for. Only the standard dialect uses it.
 import { type DatabaseMeaning, type DataType, excerpt, ValueError } from "@moldau/rows";
 import { type Span, SqlError } from "../syntax";
+import { addressText } from "./addresses";
 import { paddingOf } from "./database-types";
 import { checkedJson, jsonbText } from "./json-text";
 import { simpleLowerCase } from "./letter-case";
@@ -30,14 +31,16 @@ export function rejectStoredInterval(type: DataType | null, at: Span): void {
   throw new SqlError(LOST_MONTHS, at);
 }
 
-/** Whether the type is a range or opaque. Its text is only a notation, to which the functions of text do not apply. */
+/** Whether the type is a range, an address or opaque. Its text is only a notation, to which the functions of text do not apply. */
 export function isNotation(type: DataType | null): boolean {
-  return meaningOf(type) === "opaque" || rangeKindOf(meaningOf(type)) !== undefined;
+  return meaningOf(type) === "opaque" || meaningOf(type) === "inet" || rangeKindOf(meaningOf(type)) !== undefined;
 }
 
-/** Rejects an operation that would take a range or an opaque value for text. @throws SqlError */
+/** Rejects an operation that would take such a notation for text. @throws SqlError */
 export function rejectAsText(type: DataType | null, at: Span): void {
   if (!isNotation(type)) return;
+  if (meaningOf(type) === "inet")
+    throw new SqlError("An inet or cidr has no order or functions here, only equality. Cast it to TEXT.", at);
   throw new SqlError(
     meaningOf(type) === "opaque"
       ? "A value of this database type can only be selected, tested for NULL, and cast to TEXT. That also holds for a result of AGE."
@@ -74,6 +77,7 @@ export function rejectLooseElements(type: DataType | null, at: Span): void {
 /** Identical for equal values. @throws ValueError */
 export function comparableText(text: string, meaning: DatabaseMeaning | undefined): string {
   if (meaning === "citext") return simpleLowerCase(text);
+  if (meaning === "inet") return addressText(text);
   const kind = rangeKindOf(meaning);
   if (kind) return rangeText(kind, parseRange(kind, text));
   return meaning === "json" ? jsonbText(checkedJson(text), false) : text;

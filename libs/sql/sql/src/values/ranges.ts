@@ -4,6 +4,7 @@ import {
   DAY_MS,
   type Decimal,
   excerpt,
+  INFINITE_MS,
   joinMicros,
   RANGE_KINDS,
   type RangeKind,
@@ -13,7 +14,7 @@ import {
 } from "@moldau/rows";
 import { compareValues } from "./compare";
 import { converterOf } from "./convert";
-import { INFINITE_MS, standardConverterOf } from "./standard-casts";
+import { standardConverterOf } from "./standard-casts";
 
 export const BOUND_TYPES: Readonly<Record<RangeKind, DataType>> = {
   int4range: Types.INTEGER,

@@ -6,6 +6,7 @@ import {
   excerpt,
   formatMicroTime,
   hasMicros,
+  INFINITE_MS,
   isReal,
   shortestFloat,
   Types,
@@ -24,9 +25,6 @@ import { joinBounded } from "./limits";
 const DOUBLE_DIGITS = 15;
 /** FLT_DIG. */
 const REAL_DIGITS = 6;
-
-/** In captured columns, the ends of JavaScript's range of times stand for the infinities. */
-export const INFINITE_MS = 8.64e15;
 
 export const VARIABLE_SCALE_TEXT =
   "this decimal has no fixed number of places, so its text would have other trailing zeros than in PostgreSQL; use ROUND(value, places) first";

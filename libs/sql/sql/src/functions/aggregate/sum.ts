@@ -17,6 +17,7 @@ import { asDecimal, QUOTIENT_PLACES } from "../../values/common-type";
 import { converterOf } from "../../values/convert";
 import type { List } from "../../values/compare";
 import { overflowHandler } from "../../values/integers";
+import { postgresQuotient } from "../../values/quotients";
 import { aggregate, type AggregateFunction, type Aggregator, bound, type CallSite, type Variant } from "../definition";
 import { DEPARTURES } from "../departures";
 import { exactSum } from "./exact-doubles";
@@ -131,8 +132,11 @@ export const exactAverage: Variant<Aggregator> = {
     const totals = counted(sumFromZero({ ...site, resultType: site.types[0]! }));
     return {
       ...totals,
-      result: ([count, total]: Counted) =>
-        count === 0 ? null : (total as Decimal).divide(Decimal.of(count), scale, "half-up"),
+      result([count, total]: Counted) {
+        if (count === 0) return null;
+        if (site.environment.hasLenientTypes) return (total as Decimal).divide(Decimal.of(count), scale, "half-up");
+        return postgresQuotient(total as Decimal, Decimal.of(count), scale);
+      },
     };
   }),
   resultType([type]) {

@@ -1,9 +1,9 @@
 // The scalar functions that only the standard dialect has. They give way to an operator's own.
-import { DAY_MS, type Value, ValueError } from "@moldau/rows";
+import { DAY_MS, INFINITE_MS, type Value, ValueError } from "@moldau/rows";
 import { type List, valuesEqual } from "../../values/compare";
 import { joinBounded } from "../../values/limits";
 import { parseArrayText } from "../../values/meanings";
-import { INFINITE_MS, standardConverterOf } from "../../values/standard-casts";
+import { standardConverterOf } from "../../values/standard-casts";
 import { bound, nullable, strict, type VariantsByName, viewVariant } from "../definition";
 import { regexpTest } from "../regexps/standard-regexps";
 import { ageFunctions } from "./age";

@@ -85,8 +85,33 @@ function ofKeys(quantifier: "some" | "every"): Variant<Implementation>[] {
 const byKeys = { "keys STRING...": (json: string, ...steps: string[]) => atPath(json, steps) };
 const typeOf = [strict("json STRING", "STRING", (text: string) => jsonKindOf(checkedJson(text)))];
 
+/** A scalar is its own first and last element in `jsonb`, and has no element in `json`. Events do not tell these types apart. */
+function rejectingScalars(
+  variant: Variant<Implementation>,
+  { acceptsNull }: { acceptsNull: boolean },
+): Variant<Implementation> {
+  return {
+    ...variant,
+    bind(site) {
+      const find = variant.bind(site) as (json: string, index: number) => Value;
+      if (site.environment.hasLenientTypes || site.types[1]!.kind === "STRING") return find;
+      return (text: string, index: number) => {
+        const found = find(text, index);
+        if (found !== null || (index !== 0 && index !== -1)) return found;
+        const kind = jsonKindOf(checkedJson(text));
+        if (kind === "array" || kind === "object" || (kind === "null" && acceptsNull)) return null;
+        throw new ValueError(`the JSON value is a scalar; to get NULL for it, write #> '{${index}}'`);
+      };
+    },
+  };
+}
+
+const { JSON_MEMBER, JSON_MEMBER_TEXT } = extraction("JSON_MEMBER", { "key STRING": member, "index INT": member });
+
 export const jsonFunctions: VariantsByName = {
-  ...extraction("JSON_MEMBER", { "key STRING": member, "index INT": member }),
+  JSON_MEMBER: JSON_MEMBER!.map((each) => rejectingScalars(each, { acceptsNull: false })),
+  JSON_MEMBER_TEXT: JSON_MEMBER_TEXT!.map((each) => rejectingScalars(each, { acceptsNull: true })),
+  JSON_CONTAINER_MEMBER: JSON_MEMBER!,
   ...extraction("JSON_AT_PATH", {
     "path ARRAY<STRING>": atPath,
     "path STRING": (json, path: string) => atPath(json, parseArrayText(path)),

@@ -4,7 +4,7 @@ import { idOf } from "../../analysis/inputs";
 import { checkKeyType } from "../../catalog";
 import type { FunctionRegistry } from "../../functions";
 import { type Call, callOf, childrenOf, descendantsOf, type Expression, rewrite, SqlError } from "../../syntax";
-import { hasLooseEquality } from "../../values/meanings";
+import { hasLooseEquality, meaningOf } from "../../values/meanings";
 import { compileOverRows, needsAllRows } from "../functions/over-rows";
 import type { Columns } from "./columns";
 import { converted } from "./joins";
@@ -32,6 +32,12 @@ export function aggregateCall(call: Call, columns: Columns): Computed<Call> {
   return columns.computed(call.name.text, call, compileOverRows(call, columns.compilerOf(call)).type);
 }
 
+/** The cast of an address would append its prefix length. */
+function shownText({ expression, type }: Computed): Expression {
+  if (meaningOf(type) === "inet") return callOf("SHOWN_TEXT", [expression], expression.at);
+  return converted(expression, undefined, Types.STRING);
+}
+
 /** Its output has the columns of `keys` and `calls`. Where equal keys can differ in their text, the least text stands for them. */
 export function grouped(
   from: ViewNode,
@@ -44,7 +50,7 @@ export function grouped(
     .filter(({ type }) => hasLooseEquality(type))
     .map((key) => ({
       ...key,
-      expression: callOf("MIN", [converted(key.expression, undefined, Types.STRING)], key.expression.at),
+      expression: callOf("MIN", [shownText(key)], key.expression.at),
     }));
   const exact = keys.map((key) =>
     hasLooseEquality(key.type) ? columns.computed("KEY", columns.comparable(key.expression)) : key,
