@@ -56,6 +56,7 @@ it("publishes views and their dependents at commits, and holds back only those o
   await sql.run(
     "CREATE OR REPLACE VIEW filled WITH (format='AVRO') AS SELECT n + 1 AS id, COUNT(*) AS size, 7 AS more FROM lines GROUP BY 1;",
   );
+  await returns(sql, "SELECT more FROM filled;", [[7]]);
   await returns(sql, "SELECT * FROM filled;", [[2, 1, 7]]);
   await returns(sql, "SELECT id FROM unfilled ORDER BY id;", [[1], [3]]);
   expect([(await valuesOf("UNFILLED")).length, await changelogsOf("shop")]).toEqual([4, []]);

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from "node:http";
 import type { ClientOptions, OutgoingRecord } from "@moldau/client";
+import type { Row } from "@moldau/rows";
 import type { Caller, Log, ServiceMetrics, TlsSettings } from "@moldau/services-kit";
 import type { LogEntry, Source } from "@moldau/sql";
 import type { Materialization, RegistryPort, Session } from "@moldau/sql-engine";
@@ -7,6 +8,12 @@ import type { RunningTopology, StoreSnapshot } from "@moldau/streams";
 import type { TopologyPlan } from "@moldau/topology";
 
 /** The persistent query whose state holds a table. */
+/** Its store only looks up keys. */
+export interface ViewSnapshot extends StoreSnapshot {
+  /** All rows, with the values at these positions of `rowFieldsOf`. Other values may be NULL. */
+  rows(positions: readonly number[]): Promise<Iterable<Row>>;
+}
+
 export interface RunningTable {
   readonly materialization: Materialization;
   readonly topology: Pick<RunningTopology, "store" | "snapshot" | "queryMetadataForKey" | "queryMetadataForStore">;
@@ -17,7 +24,7 @@ export interface RunningTable {
    * A view that follows commits has this function. It returns undefined while the view is computed from the beginning, or publishes a
    * very large transaction. @throws if the view is not on this server
    */
-  readonly wholeSnapshot?: (() => StoreSnapshot | undefined) | undefined;
+  readonly wholeSnapshot?: (() => ViewSnapshot | undefined) | undefined;
   /** The end of the topic of such a view at its last commit. Undefined whenever `wholeSnapshot` is, and on other servers. */
   readonly committedEnd?: (() => number | undefined) | undefined;
 }

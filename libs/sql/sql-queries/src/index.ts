@@ -1,4 +1,4 @@
-export type { QueryHost, RunningTable, ViewProgress } from "./host";
+export type { QueryHost, RunningTable, ViewSnapshot, ViewProgress } from "./host";
 export { TransientQueries } from "./transient-queries";
 export { LIMIT_KEYS } from "./settings";
 export { isHttp2, writeFrames } from "./http/frames";

@@ -5,8 +5,7 @@ import { randomUUID } from "node:crypto";
 import { Types } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
 import { quoteName, type Source } from "@moldau/sql";
-import type { StoreSnapshot } from "@moldau/streams";
-import type { QueryHost } from "../host";
+import type { QueryHost, ViewSnapshot } from "../host";
 import type { PreparedQuery, QueryRequest, Services } from "../prepared-query";
 import type { QueryRun } from "../running/query-run";
 import { backOff, untilReadable } from "./readable-views";
@@ -123,7 +122,7 @@ function pinHere(views: readonly Source[], host: QueryHost): Promise<Pin> {
   const ids = names.map((name) => tableOf(name, host).applicationId);
   return host.atOneCut(ids, names.length > 1 ? ALIGNMENT.attemptMs : 0, (isAligned) => {
     const warnings = views.flatMap((view) => host.checkFreshness(view, true));
-    const local = new Map<string, StoreSnapshot>();
+    const local = new Map<string, ViewSnapshot>();
     const close = (): void => local.forEach((snapshot) => snapshot.close());
     try {
       for (const view of views) {

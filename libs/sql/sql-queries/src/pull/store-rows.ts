@@ -5,9 +5,9 @@ import { backoffMs, timerMs } from "@moldau/base";
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
 import { type Access, columnsOf, type Materialization, type Source } from "@moldau/sql";
-import { type StoreSnapshot, StreamsRuntimeError } from "@moldau/streams";
+import { StreamsRuntimeError } from "@moldau/streams";
 import type { KeyValueEntry, StoreView, WindowEntry } from "@moldau/topology";
-import type { QueryHost, RunningTable } from "../host";
+import type { QueryHost, RunningTable, ViewSnapshot } from "../host";
 import type { QueryRequest, Services } from "../prepared-query";
 import type { QueryRun } from "../running/query-run";
 import { isReadable } from "./readable-views";
@@ -124,7 +124,7 @@ export function tableOf(name: string, host: QueryHost): RunningTable {
 }
 
 /** The rows of a view that follows commits. Undefined unless they are a whole result without a fault. @throws if it runs elsewhere */
-export function readableSnapshotOf(view: Source, host: QueryHost): StoreSnapshot | undefined {
+export function readableSnapshotOf(view: Source, host: QueryHost): ViewSnapshot | undefined {
   return host.whyUnreadable(view) === undefined ? tableOf(view.name, host).wholeSnapshot?.() : undefined;
 }
 

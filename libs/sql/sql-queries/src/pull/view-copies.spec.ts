@@ -1,7 +1,6 @@
 import { type Row, Types } from "@moldau/rows";
 import type { Source } from "@moldau/sql";
-import type { StoreSnapshot } from "@moldau/streams";
-import type { RunningTable } from "../host";
+import type { RunningTable, ViewSnapshot } from "../host";
 import type { MemoryAccount } from "../running/memory-account";
 import { QueryRun } from "../running/query-run";
 import { TimeSlices } from "../running/time-slices";
@@ -15,16 +14,20 @@ const SOURCE = {
   ],
 } as unknown as Source;
 
+const rowOf = ([id]: Row, text: string): Row => [
+  id!,
+  text,
+  `note ${id as number}`,
+  `page ${id as number}`.padEnd(1000),
+];
+
 /** A view whose rows are a key, a text, a short note and a long page, and that counts the entries read from its store. */
 class View {
   reads = 0;
   readonly open = new Set<Set<number>>();
   private readonly rows = new Map(Array.from({ length: 1000 }, (_, id) => [id, "first"]));
   readonly table = {
-    materialization: {
-      store: "result",
-      rowOf: ([id]: Row, text: string) => [id, text, `note ${id as number}`, `page ${id as number}`.padEnd(1000)],
-    },
+    materialization: { store: "result", rowOf },
     topology: { snapshot: () => this.snapshot() },
   } as unknown as RunningTable;
 
@@ -34,7 +37,7 @@ class View {
     for (const changed of this.open) changed.add(id);
   }
 
-  snapshot(): StoreSnapshot {
+  snapshot(): ViewSnapshot {
     const [rows, changed] = [new Map(this.rows), new Set<number>()];
     this.open.add(changed);
     const entryOf = (id: number) => {
@@ -42,7 +45,11 @@ class View {
       return rows.has(id) ? { key: [id], value: rows.get(id) } : null;
     };
     return {
-      store: { all: () => [...rows.keys()].map(entryOf), getTimestamped: ([id]: [number]) => entryOf(id) } as never,
+      rows: async (positions) =>
+        [...rows.keys()].map((id) =>
+          rowOf([id], entryOf(id)!.value!).map((value, position) => (positions.includes(position) ? value : null)),
+        ),
+      store: { getTimestamped: ([id]: [number]) => entryOf(id) } as never,
       problem: undefined,
       get retainedBytes() {
         return changed.size;
@@ -90,7 +97,7 @@ it("reads only the changed keys after the first scan, for newer and older snapsh
   expect([view.open.size, copies.bytes]).toEqual([0, 0]);
 });
 
-it("copies the columns of a large view that scans have read, as far as they fit", async () => {
+it("copies the columns that scans have read, as far as they fit", async () => {
   const view = new View();
   copies = new ViewCopies(() => 1 << 20);
   const readsOf = async (column: string) => {

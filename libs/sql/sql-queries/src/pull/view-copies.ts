@@ -1,13 +1,13 @@
 // A cache that speeds up scans of views that follow database commits. The store of a view has its rows as text, and not in the
 // order of their keys. The first scan of a whole view therefore leaves a decoded copy, sorted by key. Each later query reads
 // only the keys that have changed since then from the store, and updates the copy. A snapshot tracks those keys:
-// `retainedBytes` is positive once a key has changed after it was taken. The copy of a large view has only the columns that
-// scans have read, and a scan that needs another one makes a new copy.
+// `retainedBytes` is positive once a key has changed after it was taken. A copy has only the columns that scans have
+// read, and a scan that needs another one makes a new copy.
 import type { Row } from "@moldau/rows";
 import { type KeyColumn, type Materialization, PackedRows, rowFieldsOf, SortedRows, type Source } from "@moldau/sql";
 import type { StoreSnapshot } from "@moldau/streams";
 import type { StoreView } from "@moldau/topology";
-import type { RunningTable } from "../host";
+import type { RunningTable, ViewSnapshot } from "../host";
 import type { QueryRun } from "../running/query-run";
 import type { RowScan, RowVisitor } from "./row-scan";
 import { whileReadable } from "./view-snapshots";
@@ -16,8 +16,6 @@ const IDLE_MS = 5 * 60_000;
 const CHECK_MS = 2_000;
 /** Reading more changes than this costs about as much as a scan of a large view. */
 const CHANGED_BYTES_MAX = 16 << 20;
-/** The share of the cache up to which a copy has all columns. */
-const WHOLE_COPY_SHARE = 1 / 4;
 /** Memory is reserved in steps, because each reservation examines all copies. */
 const ROWS_IN_STEP = 512;
 /** A copy keeps the rows that changes have replaced, until they outnumber its present rows by this many. */
@@ -58,7 +56,7 @@ export class ViewCopies {
   /** Visits the rows of the snapshot that match the scan. */
   async read(
     table: RunningTable,
-    snapshot: StoreSnapshot,
+    snapshot: ViewSnapshot,
     scan: RowScan,
     run: QueryRun,
     visit: RowVisitor,
@@ -114,7 +112,7 @@ export class ViewCopies {
   /** Scans the store, and collects a copy on the way, unless the columns are too large or another scan is collecting one. */
   private async scanAndCopy(
     table: RunningTable,
-    snapshot: StoreSnapshot,
+    snapshot: ViewSnapshot,
     { source, positions }: { source: Source; positions: readonly number[] },
     run: QueryRun,
     visit: RowVisitor,
@@ -127,22 +125,24 @@ export class ViewCopies {
     const isTooLarge =
       oversized && performance.now() - oversized.foundMs < IDLE_MS && includesAll(needed, oversized.positions);
     let packed =
-      isTooLarge || this.growing.has(materialization) ? undefined : new PackedRows(rowFieldsOf(source).length);
+      isTooLarge || this.growing.has(materialization) ? undefined : new PackedRows(rowFieldsOf(source).length, wanted);
     const stopCollecting = (): void => {
       if (packed) this.growing.delete(materialization);
       packed = undefined;
     };
     const reserve = (): void => {
-      if (packed && !this.reserve(materialization, packed, { needed, wanted })) stopCollecting();
+      if (packed && !this.reserve(materialization, packed, needed)) stopCollecting();
     };
     try {
       reserve();
-      const entries = whileReadable(snapshot, () => (snapshot.store as Store).all());
-      await run.forEach(entries, (entry) => {
-        const row = materialization.rowOf(entry.key, entry.value, entry.timestampMs)!;
-        if (packed && packed.add(row) % ROWS_IN_STEP === 0) reserve();
-        return visit(row);
-      });
+      const rows = await snapshot.rows(packed ? wanted : positions);
+      await run.forEach(
+        whileReadable(snapshot, () => rows),
+        (row) => {
+          if (packed && packed.add(row) % ROWS_IN_STEP === 0) reserve();
+          return visit(row);
+        },
+      );
       reserve();
       if (packed && !run.isSatisfied) this.keep(table, snapshot, await run.complete(SortedRows.of(keyColumns, packed)));
     } finally {
@@ -150,19 +150,11 @@ export class ViewCopies {
     }
   }
 
-  /**
-   * Returns whether a growing copy fits, after it has given up columns as necessary. The scan has `needed`, and `wanted` adds
-   * those of the view's previous copy.
-   */
-  private reserve(
-    materialization: Materialization,
-    packed: PackedRows,
-    { needed, wanted }: Record<"needed" | "wanted", readonly number[]>,
-  ): boolean {
-    const exceeds = (share: number) => SortedRows.bytesOf(packed) > share * this.bytesMax();
-    if (exceeds(WHOLE_COPY_SHARE)) packed.keepOnly(wanted);
-    if (exceeds(1)) packed.keepOnly(needed);
-    if (exceeds(1)) {
+  /** Returns whether a growing copy fits. If necessary, it gives up the columns that only earlier scans have read. */
+  private reserve(materialization: Materialization, packed: PackedRows, needed: readonly number[]): boolean {
+    const isTooLarge = () => SortedRows.bytesOf(packed) > this.bytesMax();
+    if (isTooLarge()) packed.keepOnly(needed);
+    if (isTooLarge()) {
       this.oversized.set(materialization, { positions: needed, foundMs: performance.now() });
       return false;
     }
@@ -201,9 +193,8 @@ export class ViewCopies {
 
 /** The positions of the values that the scan reads. A window needs ROWTIME without naming it. */
 function positionsOf({ query, source, used }: RowScan): number[] {
-  return rowFieldsOf(source).flatMap(({ name }, position) =>
-    !used || used.has(name) || (query.window && name === "ROWTIME") ? position : [],
-  );
+  const isRead = (name: string) => (used?.has(name) ?? true) || (query.window && name === "ROWTIME");
+  return rowFieldsOf(source).flatMap(({ name }, position) => (isRead(name) ? position : []));
 }
 
 function keyColumnsOf({ columns }: Source): KeyColumn[] {

@@ -18,6 +18,7 @@ import {
   outputOf,
   pullAggregate,
   type QueryContext,
+  rowProjection,
   RowSorter,
   type SortKey,
   type ViewNode,
@@ -137,8 +138,7 @@ const expressionOf = ({ expression }: { readonly expression: Expression }) => ex
 const compilerOf = (input: ViewNode, context: QueryContext) => new Compiler(outputOf(input), context);
 
 function rowOf(input: ViewNode, expressions: readonly Expression[], context: QueryContext): (row: Row) => Row {
-  const compiler = compilerOf(input, context);
-  return compiler.row(expressions.map((expression) => compiler.value(expression)));
+  return rowProjection(compilerOf(input, context), expressions);
 }
 
 /** A hash join: it keeps the right rows by their key, and then looks up each left row. A key with NULL matches nothing. */

@@ -2,7 +2,7 @@
 // Decoding must be synchronous, so `learn` loads the schema of each record in advance. One sample record is kept for each
 // schema, with which the codec of a replacing query loads the same schemas.
 import { formatTraits, type Row, type Value } from "@moldau/rows";
-import { columnsOf, type Source } from "@moldau/sql";
+import { type Column, columnsOf, type Source } from "@moldau/sql";
 import { formatOfRole, type RegistryPort, type Role, rowSerde } from "@moldau/sql-engine";
 import { binaryOf, bytesOf, type StoredRow, type ViewRecord } from "./published-rows";
 
@@ -16,14 +16,14 @@ class RoleCodec {
   private readonly serde: ReturnType<typeof rowSerde>;
   private readonly context: { readonly topic: string; readonly isKey: boolean };
 
-  constructor(sink: Source, role: Role, registry: RegistryPort | undefined) {
-    this.serde = rowSerde(sink, role, columnsOf(sink, role), registry);
+  constructor(sink: Source, role: Role, columns: readonly Column[], registry: RegistryPort | undefined) {
+    this.serde = rowSerde(sink, role, columns, registry);
     this.context = { topic: sink.topic, isKey: role === "key" };
     this.samples = formatTraits[formatOfRole(sink, role).name].schemaType === undefined ? undefined : new Map();
   }
 
-  async prepare(former: RoleCodec | undefined): Promise<void> {
-    await this.serde.prepare?.({ ...this.context, use: "sink" });
+  async prepare(former: RoleCodec | undefined, use: "sink" | "source"): Promise<void> {
+    await this.serde.prepare?.({ ...this.context, use });
     for (const sample of former?.samples?.values() ?? []) await this.learn(sample);
   }
 
@@ -51,19 +51,35 @@ class RoleCodec {
 export class ViewCodec {
   readonly keys: RoleCodec;
   readonly values: RoleCodec;
-  private readonly isKey: readonly boolean[];
+  /** For each column, whether it is decoded from the key or the value, or not at all. */
+  private readonly roles: readonly (Column["role"] | undefined)[];
 
-  private constructor(sink: Source, registry: RegistryPort | undefined) {
-    this.keys = new RoleCodec(sink, "key", registry);
-    this.values = new RoleCodec(sink, "value", registry);
-    this.isKey = sink.columns.map(({ role }) => role === "key");
+  private constructor(
+    private readonly sink: Source,
+    private readonly registry: RegistryPort | undefined,
+    values = columnsOf(sink, "value"),
+  ) {
+    this.keys = new RoleCodec(sink, "key", columnsOf(sink, "key"), registry);
+    this.values = new RoleCodec(sink, "value", values, registry);
+    this.roles = sink.columns.map((column) =>
+      column.role === "key" || values.includes(column) ? column.role : undefined,
+    );
   }
 
   /** Opens a codec that can read all records that `former` could. */
   static async open(sink: Source, registry: RegistryPort | undefined, former?: ViewCodec): Promise<ViewCodec> {
     const codec = new ViewCodec(sink, registry);
-    await codec.keys.prepare(former?.keys);
-    await codec.values.prepare(former?.values);
+    await codec.keys.prepare(former?.keys, "sink");
+    await codec.values.prepare(former?.values, "sink");
+    return codec;
+  }
+
+  /** Returns a reader of the records so far, which skips the value columns that are not at these positions. */
+  async readerOf(positions: readonly number[]): Promise<Pick<ViewCodec, "rowOf">> {
+    const values = this.sink.columns.filter(({ role }, position) => role === "value" && positions.includes(position));
+    const codec = new ViewCodec(this.sink, this.registry, values);
+    await codec.keys.prepare(this.keys, "source");
+    await codec.values.prepare(this.values, "source");
     return codec;
   }
 
@@ -77,9 +93,15 @@ export class ViewCodec {
   rowOf(stored: StoredRow): Row {
     const [key, value] = [this.keys.decode(stored.key), this.values.decode(stored.value)];
     let [inKey, inValue] = [0, 0];
-    const row: Value[] = this.isKey.map((isKey) => (isKey ? key[inKey++]! : value[inValue++]!));
-    // These are ROWTIME, ROWPARTITION and ROWOFFSET.
-    row.push(stored.timestampMs, null, null);
+    const { roles } = this;
+    // ROWTIME, ROWPARTITION and ROWOFFSET follow the columns.
+    const row = new Array<Value>(roles.length + 3);
+    for (let index = 0; index < row.length; index++) {
+      const role = index < roles.length ? roles[index] : undefined;
+      if (role === undefined) row[index] = null;
+      else row[index] = role === "key" ? key[inKey++]! : value[inValue++]!;
+    }
+    row[roles.length] = stored.timestampMs;
     return row;
   }
 }

@@ -2,8 +2,7 @@
 import type { Row } from "@moldau/rows";
 import { HttpError } from "@moldau/services-kit";
 import type { Materialization } from "@moldau/sql";
-import type { RunningTable } from "@moldau/sql-queries";
-import type { StoreSnapshot } from "@moldau/streams";
+import type { RunningTable, ViewSnapshot } from "@moldau/sql-queries";
 import type { StoreView } from "@moldau/topology";
 import { RowSnapshot } from "./published-rows";
 import type { ViewOutput } from "./view-output";
@@ -53,7 +52,7 @@ export function tableOf(applicationId: string, locate: () => ViewPlace): Running
   };
 }
 
-function snapshotOf({ rows, current }: ViewOutput): StoreSnapshot {
+function snapshotOf({ rows, current }: ViewOutput): ViewSnapshot {
   const { codec } = current!;
   const snapshot = new RowSnapshot(rows);
   const store: Partial<Extract<StoreView<Row>, { kind: "keyValue" }>> = {
@@ -62,14 +61,13 @@ function snapshotOf({ rows, current }: ViewOutput): StoreSnapshot {
       const stored = snapshot.get(codec.keys.encode(key));
       return stored ? { value: codec.rowOf(stored), timestampMs: stored.timestampMs } : null;
     },
-    *all() {
-      // The value has the columns of the key too.
-      for (const stored of snapshot.all())
-        yield { key: [], value: codec.rowOf(stored), timestampMs: stored.timestampMs };
-    },
   };
   return {
     store: store as StoreView,
+    async rows(positions) {
+      const reader = await codec.readerOf(positions);
+      return Iterator.from(snapshot.all()).map((stored) => reader.rowOf(stored));
+    },
     get problem() {
       return snapshot.problem;
     },

@@ -1,5 +1,5 @@
 // The aggregates of a pull query. Their states are never stored, so collections grow in place, and are charged element by element.
-import type { DataType, Row, Value } from "@moldau/rows";
+import { type DataType, Decimal, type Row, type Value } from "@moldau/rows";
 import { type AggregateCall, bindAggregate, type Scope } from "../expressions";
 import { type Limit, limitOf } from "../functions/aggregate/collecting";
 import { sketch } from "../functions/aggregate/count-distinct";
@@ -30,9 +30,12 @@ export interface PullAggregate {
 export function pullAggregate(node: Call, scope: Scope): PullAggregate {
   const call = bindAggregate(node, scope);
   const { type, args, filter } = call;
+  const [first] = args;
+  const evaluateAll =
+    args.length === 1 ? (row: Row) => [first!(row)] : (row: Row) => args.map((evaluate) => evaluate(row));
   return {
     type,
-    argumentsOf: (row) => (filter && !filter(row) ? undefined : args.map((evaluate) => evaluate(row))),
+    argumentsOf: (row) => (filter && !filter(row) ? undefined : evaluateAll(row)),
     start: (memory) => constructorOf(node, call, scope, memory),
   };
 }
@@ -99,8 +102,13 @@ class Fold implements Accumulator {
   }
 
   private keep(state: Value): void {
-    if (state === this.state) return;
-    this.memory.charge(bytesOfValue(state) - bytesOfValue(this.state));
+    const before = this.state;
+    this.state = state;
+    // Counts and sums have a fixed size.
+    if (typeof state === "number" ? typeof before === "number" : state instanceof Decimal && before instanceof Decimal)
+      return;
+    if (state === before) return;
+    this.memory.charge(bytesOfValue(state) - bytesOfValue(before));
     this.state = copyValue(state);
   }
 }

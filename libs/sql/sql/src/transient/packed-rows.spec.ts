@@ -29,7 +29,7 @@ it("returns every value as it was added, and NULL for the columns that are not r
     `text ${number % 4500}`,
     number === 2000 ? 7 : null,
   ]);
-  const packed = new PackedRows(3);
+  const packed = new PackedRows(3, [0, 1, 2]);
   for (const row of rows) packed.add(row);
   expect(rows.map((_, number) => packed.rowAt(number, [0, 1, 2]))).toEqual(rows);
   expect(packed.rowAt(2000, [2])).toEqual([null, null, 7]);

@@ -29,7 +29,7 @@ class Column {
   private scale: number | undefined;
 
   set(number: number, value: Value): void {
-    const cell = number % CHUNK_CELLS;
+    const cell = number & (CHUNK_CELLS - 1);
     if (cell === 0) this.chunks.push(undefined);
     if (value === null) return;
     const chunk = this.chunks[number >> CHUNK_BITS] ?? this.allocate();
@@ -48,7 +48,7 @@ class Column {
   get(number: number): Value {
     const chunk = this.chunks[number >> CHUNK_BITS];
     if (chunk === undefined) return null;
-    const cell = number % CHUNK_CELLS;
+    const cell = number & (CHUNK_CELLS - 1);
     const kind = chunk.kinds[cell];
     if (kind === NUMBER) return chunk.numbers[cell]!;
     if (kind === DECIMAL) return new Decimal(chunk.digits[cell]!, this.scale!);
@@ -81,8 +81,11 @@ export class PackedRows {
   private readonly columns: (Column | undefined)[];
   private readonly nulls: Row;
 
-  constructor(width: number) {
-    this.columns = Array.from({ length: width }, () => new Column());
+  /** It stores only the values at these positions. */
+  constructor(width: number, positions: readonly number[]) {
+    this.columns = Array.from({ length: width }, (_, position) =>
+      positions.includes(position) ? new Column() : undefined,
+    );
     this.nulls = Array.from({ length: width }, () => null);
   }
 
@@ -115,7 +118,8 @@ export class PackedRows {
   /** Returns the row with NULL in all other positions. */
   rowAt(number: number, positions: readonly number[]): Row {
     const row = this.nulls.slice();
-    for (const position of positions) row[position] = this.valueAt(number, position);
+    for (let index = 0; index < positions.length; index++)
+      row[positions[index]!] = this.valueAt(number, positions[index]!);
     return row;
   }
 }

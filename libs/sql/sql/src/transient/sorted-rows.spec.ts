@@ -12,7 +12,7 @@ function complete<T>(steps: Generator<void, T>): T {
 it("returns each range of each version, while later versions split and empty its pages", () => {
   const random = new SeededRandom(1);
   const model = new Map<number | null, Row>([[null, ["no key", null]]]);
-  const packed = new PackedRows(2);
+  const packed = new PackedRows(2, [0, 1]);
   packed.add(model.get(null)!);
   const textOf = (pages: Iterable<readonly number[]>) =>
     [...pages]

@@ -52,7 +52,9 @@ function adjustment(from: DataType, to: DataType): Conversion {
 
 function plainConverterOf(from: DataType, to: DataType, implicit: boolean): Converter | undefined {
   const isWidenedInteger = from.kind === "INTEGER" && (to.kind === "BIGINT" || to.kind === "DOUBLE");
-  if (typesEqual(from, to) || isWidenedInteger) return unchanged;
+  const isWidenedDecimal =
+    from.kind === "DECIMAL" && to.kind === "DECIMAL" && from.scale === to.scale && from.precision <= to.precision;
+  if (typesEqual(from, to) || isWidenedInteger || isWidenedDecimal) return unchanged;
   const convert = conversion(from, to, implicit) as Converter | undefined;
   return convert && ((value) => (value === null ? null : convert(value)));
 }

@@ -11,4 +11,5 @@ export { compileWindow } from "./functions/window";
 export { conjunctsOf } from "./logical/joins";
 export { inputsOf, type NodeOf as ViewNodeOf, nodesOf, outputOf, type ViewNode } from "./logical/nodes";
 export { planRelations } from "./logical/plan-relations";
+export { projection as rowProjection } from "./operators/operator";
 export { checkOrdered } from "./state/order-key";

@@ -99,7 +99,8 @@ function rejectingScalars(
         const found = find(text, index);
         if (found !== null || (index !== 0 && index !== -1)) return found;
         const kind = jsonKindOf(checkedJson(text));
-        if (kind === "array" || kind === "object" || (kind === "null" && acceptsNull)) return null;
+        if (kind === "array" || kind === "object") return null;
+        if (kind === "null" && acceptsNull) return null;
         throw new ValueError(`the JSON value is a scalar; to get NULL for it, write #> '{${index}}'`);
       };
     },
