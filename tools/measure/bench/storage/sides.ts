@@ -64,11 +64,15 @@ export class Sides {
     for (let i = -wholeNumber("--warm-up-rounds", this.values["warm-up-rounds"], 0); i < rounds; i++) {
       say(`${title}: ${i < 0 ? "warm-up" : `round ${i + 1} of ${rounds}`}`);
       for (const [side, system] of systems.entries()) {
-        const cpuUs: CpuMeter = (work) => this.#cpuUs(system, work, i === rounds - 1 ? title : undefined);
-        const figures = await Promise.race([round(system, cpuUs), system.failed]);
+        const figures = await Promise.race([round(system, (work) => cpuUsOf(system, work)), system.failed]);
         if (i >= 0) series[side]!.push(figures);
       }
     }
+    // The profiler takes CPU time, so it gets a round that does not count.
+    const step = { workload: "storage", point: title };
+    const profiles = this.#profiles;
+    if (profiles)
+      await round(systems[0]!, (work) => profiles.around(systems[0]!, step, () => cpuUsOf(systems[0]!, work)));
     const [ours, ...others] = series;
     return Object.keys(ours![0]!).flatMap((figure) =>
       others.map((theirs, i) => {
@@ -76,14 +80,6 @@ export class Sides {
         return compared(name, figure, { ours: ours!, theirs }, i === 0 ? goal : "");
       }),
     );
-  }
-
-  /** A JVM's compilers do not count, since a short run cannot warm it up fully. Those of V8 do. */
-  async #cpuUs(system: System, work: () => Promise<unknown>, point: string | undefined): Promise<number> {
-    const measure = () => metered(system, work);
-    const profiled = point && this.#profiles?.around(system, { workload: "storage", point }, measure);
-    const { systemCpuSeconds, compilerShare } = await (profiled || measure());
-    return 1e6 * systemCpuSeconds * (system instanceof ApacheKafka ? 1 - compilerShare : 1);
   }
 
   async #start(): Promise<System[]> {
@@ -104,4 +100,10 @@ export class Sides {
     await Promise.all(systems.map(untilReady));
     return systems;
   }
+}
+
+/** A JVM's compilers do not count, since a short run cannot warm it up fully. Those of V8 do. */
+async function cpuUsOf(system: System, work: () => Promise<unknown>): Promise<number> {
+  const { systemCpuSeconds, compilerShare } = await metered(system, work);
+  return 1e6 * systemCpuSeconds * (system instanceof ApacheKafka ? 1 - compilerShare : 1);
 }
