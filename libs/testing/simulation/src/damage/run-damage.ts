@@ -45,7 +45,7 @@ async function play(scene: Scene): Promise<void> {
     await workload.write(random, random.below(10));
     if (random.chance(0.2)) await workload.deleteRecords(random);
     await runIncident(scene, incident);
-    await scene.expectReady(world.brokers);
+    await scene.expectBrokersReadyBesideLoss();
     await acceptEmptyLogs(scene);
     if (scene.withLosses.has("events")) await scene.expectReadsBesideLoss("events");
     await acceptLosses(scene, true);

@@ -245,6 +245,17 @@ export class Scene {
     });
   }
 
+  /** A broker waits until its replicas are in sync, and no follower passes a loss until it is accepted. */
+  expectBrokersReadyBesideLoss(): Promise<void> {
+    const waiting = [...this.withLosses].map(
+      (topic) => `1 of its replicas are not in sync yet, the first is ${topic}-0`,
+    );
+    return this.until("stays-offline", () => {
+      const node = this.world.brokers.find(({ isReady, notReady }) => !isReady && !waiting.includes(notReady.join()));
+      return node !== undefined && `broker ${node.nodeId} is not ready: ${node.notReady.join()}`;
+    });
+  }
+
   /** Only a leader shows whether its replica has deleted keys or aborted records. The last round restores the order of the replicas. */
   async readFromEachReplica(): Promise<void> {
     const { admin } = this.world;
