@@ -56,6 +56,7 @@ export class CommandStore {
   private readonly producer: Producer;
   private failure: Error | undefined;
   private isClosed = false;
+  private changesInProgress = 0;
   private onFailure: ((error: Error) => void) | undefined;
 
   private constructor(private readonly settings: NodeSettings) {
@@ -88,6 +89,10 @@ export class CommandStore {
   }
 
   /** An admin client with the server's own credentials. */
+  get isChanging(): boolean {
+    return this.changesInProgress > 0;
+  }
+
   get admin(): Admin {
     return this.topics.admin;
   }
@@ -124,6 +129,7 @@ export class CommandStore {
     const { election } = this;
     const deadlineMs = performance.now() + 2 * election.sessionTimeoutMs;
     for (;;) {
+      this.changesInProgress++;
       try {
         return await this.topics.change("commands", async (write) => {
           const append = this.appendWith(write);
@@ -133,6 +139,8 @@ export class CommandStore {
       } catch (error) {
         const mayLead = election.leader === undefined || election.leader === election.url;
         if (!(error instanceof NotLeader) || !mayLead || this.isClosed || performance.now() > deadlineMs) throw error;
+      } finally {
+        this.changesInProgress--;
       }
       const { term } = election;
       await election.changed.until(() => election.term !== term, ELECTION_POLL_MS);

@@ -20,6 +20,7 @@ import type { CommandStore } from "../commands/command-store";
 import type { StoredQuery } from "../commands/service-state";
 import type { NodeSettings } from "../options";
 import { OutdatedView } from "../persistent/outdated-views";
+import { noteBuilding } from "../tune-heap";
 import { Computation, OverBudget } from "./computation";
 import type { Member } from "./member";
 import { Pace } from "./pace";
@@ -163,6 +164,7 @@ export class GraphOwner {
       this.hasNews = false;
       try {
         const computation = await this.reconcile();
+        noteBuilding(!this.isOnDisk && !!computation?.members.values().some(({ phase }) => phase !== "published"));
         await (computation ? this.runRound(computation) : this.publisher.publish());
         this.services.onPublished();
         await this.rest();
@@ -175,6 +177,7 @@ export class GraphOwner {
 
   private async release(): Promise<void> {
     this.stopping.abort();
+    noteBuilding(false);
     for (const { rows } of this.outputs.values()) rows.isClosed = true;
     this.outputs.clear();
     this.published.close();
@@ -228,7 +231,8 @@ export class GraphOwner {
         shared.get(view.query.sink.topic)?.id === view.query.id &&
         topicsOf(view.query).every(isOpen),
     );
-    const waiting = { count: startable.length, expectsMore: this.opening.size > 0 };
+    // A statement that creates a view can take longer than the pause that ends a gathering.
+    const waiting = { count: startable.length, expectsMore: this.opening.size > 0 || store.isChanging };
     if (this.gathering.isComplete(waiting, performance.now())) await this.start(startable);
     return this.computation;
   }
