@@ -1,6 +1,6 @@
 // The digests by which compaction tells keys apart. Each block of 16 bytes is added to a state of 128 bits, which is then
-// permuted. The state begins with a secret, and no digest leaves the process, so nobody can construct keys that collide, as anyone
-// can for MD5. Source: the permutation of Chaskey-12 (ISO/IEC 29192-6).
+// permuted. The state begins with a secret, and no digest leaves the process, so a producer cannot choose keys that collide.
+// Source: the permutation of Chaskey-12 (ISO/IEC 29192-6).
 import { getRandomValues } from "node:crypto";
 
 const BLOCK_BYTES = 16;
